@@ -24,6 +24,8 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
 
     internal override IEnumerable<Option> Options => [.. base.Options, Wait];
 
+    internal override IEnumerable<Option> RefusedOptions => [];
+
     private Option<string?> Wait { get; } = Flags.Text(
         "--wait", "time", "Checks for up to this long, such as 5m, until there is no problem. Then exits with 0, even if other software lacks some checks.");
 

@@ -13,6 +13,8 @@ internal abstract class LocalClusterTool(ClusterTool cluster) : Tool
 
     internal override IEnumerable<Option> Options => [DirectoryOption];
 
+    internal override IEnumerable<Option> RefusedOptions => cluster.Options;
+
     protected ClusterTool Parent => cluster;
 
     /// <summary>The argument that selects a node, for commands that take one.</summary>

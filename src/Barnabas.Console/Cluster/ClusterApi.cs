@@ -1,5 +1,6 @@
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
+using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Serving;
@@ -19,6 +20,7 @@ internal static class ClusterApi
         await Task.WhenAll(checking, surveying);
         ClusterStatus status = await checking;
         Survey survey = await surveying;
+        var groups = await call.Session.Ages.AddToAsync(survey.Groups.All, survey);
         var quorum = status.Controller.Quorum;
         return new Fields
         {
@@ -28,6 +30,7 @@ internal static class ClusterApi
             ["unchecked"] = status.Unchecked.ToArray(),
             ["gaps"] = survey.Gaps.Concat(status.Facts.LacksController ? ["Reassignments are unknown until there is a controller."] : []),
             ["partitions"] = status.Topics.Values.Sum(),
+            ["internalPartitions"] = status.Topics.Where(static topic => InternalTopic.Is(topic.Key)).Sum(static topic => topic.Value),
             ["hasQuorum"] = status.Facts.Voters is not null,
             ["lacksController"] = status.Facts.LacksController,
             ["controller"] = status.Controller.Id,
@@ -45,8 +48,9 @@ internal static class ClusterApi
                 static report => new Fields { ["node"] = report.NodeId, ["bytesIn"] = report.BytesIn, ["bytesOut"] = report.BytesOut }),
             ["backup"] = status.HasBackup || !status.HasAllReports ? new Fields { ["ageMs"] = status.BackupAgeMs } : null,
             ["mirror"] = status.HasMirrors ? new Fields { ["ageMs"] = status.MirrorAgeMs } : null,
-            ["lagging"] = survey.Groups.All.Where(static group => group is { Lag: > 0, Name: not MirrorProgress.Group })
-                .OrderByDescending(static group => group.Lag)
+            ["lagging"] = groups.Where(static group => group is { Lag: > 0, Name: not MirrorProgress.Group })
+                .OrderByDescending(static group => group is { IsStuck: true, State: not "Empty" })
+                .ThenByDescending(static group => group.Lag)
                 .Take(MaxLaggingGroups),
         };
     }

@@ -26,7 +26,8 @@ internal static class WhyApi
         var report = await call.Session.Brokers.HistoryAsync(query) ?? throw new Refusal("This broker keeps no events. Open the console of a Barnabas broker.");
         Failure.ThrowIf(report.Error, report.Error == ErrorCode.InvalidRequest ? "This broker's release does not keep these events." : null);
         var queues = await QueueEvents.FindAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
-        var (lags, gap) = await PresentState.FindAsync(call.Admin, call.StatusAsync, query, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
+        var (lags, gap) = await PresentState.FindAsync(
+            call.Admin, call.StatusAsync, query, places => call.Session.Ages.Watch.LookAsync(places, call.Aborted), time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         report = await SkipEvents.AddAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         return new Fields
         {

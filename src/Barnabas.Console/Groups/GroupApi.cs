@@ -3,6 +3,8 @@ using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Lag;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
@@ -16,7 +18,7 @@ internal static class GroupApi
     public static async Task<object> ListAsync(ApiCall call)
     {
         var survey = await call.SurveyAsync();
-        return new Fields { ["gaps"] = survey.Gaps, ["groups"] = survey.Groups.All };
+        return new Fields { ["gaps"] = survey.Gaps, ["groups"] = await call.Session.Ages.AddToAsync(survey.Groups.All, survey) };
     }
 
     public static async Task<object> DescribeAsync(ApiCall call, TimeProvider time)
@@ -44,9 +46,13 @@ internal static class GroupApi
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var positions = await new LogBoundsLookup(call.Admin, LogBoundsLookup.ShortTimeout, call.Aborted)
             .PositionsAsync(group, committed, await call.Session.Brokers.LogsAsync(partitions), nowMs);
+        bool hasStopped = group is { State: GroupState.Empty, IsSimple: false };
+        var places = partitions.Select(partition => GroupPlace.Of(name, partition.Id, partition.Leader, positions[partition.Id], hasStopped));
+        LagAges ages = await call.Session.Ages.Watch.LookAsync(name == MirrorProgress.Group ? [] : [.. places.OfType<GroupPlace>()], call.Aborted);
         return new Fields
         {
             ["time"] = nowMs,
+            ["ageGap"] = ages.Gap,
             ["reason"] = GroupPosition.NamesOf(GroupPosition.ReasonsOf(positions.Values)),
 
             // Clients write these counts, so a sum of longs could overflow.
@@ -59,6 +65,7 @@ internal static class GroupApi
             ["offsets"] =
                 from partition in partitions
                 let position = positions[partition.Id]
+                let oldest = ages.Find(name, partition.Id)
                 select new Fields
                 {
                     ["topic"] = partition.Topic,
@@ -68,6 +75,9 @@ internal static class GroupApi
                     ["stable"] = position.Log.Stable,
                     ["end"] = position.Log.End,
                     ["lag"] = position.Lag,
+                    ["ageMs"] = oldest?.AgeMs,
+                    ["mayBeOlder"] = oldest is { IsLowerBound: true },
+                    ["stuckAt"] = oldest is { IsStuck: true } ? oldest.Offset : (long?)null,
                     ["deletedUnread"] = position.DeletedUnread,
                     ["owner"] = position.Owner,
                     ["reason"] = position.Explanation,

@@ -21,6 +21,7 @@ internal sealed class Session : IAsyncDisposable
         Surveys = new(Brokers, options.Time);
         Status = new StatusCache(options);
         _admin = new(() => new(options));
+        Ages = new AgeCache(_admin, options.Time);
     }
 
     /// <summary>Null in a cluster without authentication.</summary>
@@ -50,6 +51,8 @@ internal sealed class Session : IAsyncDisposable
     public BrokerCalls Brokers { get; }
 
     public SurveyCache Surveys { get; }
+
+    public AgeCache Ages { get; }
 
     public StatusCache Status { get; }
 

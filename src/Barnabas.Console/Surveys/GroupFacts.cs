@@ -15,6 +15,15 @@ internal sealed record GroupFacts(string Name)
 
     public long? Lag { get; set; }
 
+    /// <summary>Of the oldest unread record. Only the copies from an <see cref="AgeCache"/> have it.</summary>
+    public long? AgeMs { get; init; }
+
+    /// <summary>Whether <see cref="AgeMs"/> is a lower bound.</summary>
+    public bool MayBeOlder { get; init; }
+
+    /// <summary>Whether an offset stands still while records wait.</summary>
+    public bool IsStuck { get; init; }
+
     /// <summary>Names what the lag alone would hide.</summary>
     public string? Reason => Lags is null ? null : GroupPosition.NamesOf(Reasons);
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Client.Errors;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
@@ -125,7 +126,9 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
                 var (lag, reasons) = LagOf(offsets.Topics[i], topic);
                 lags[i] = (topic?.Name ?? offsets.Topics[i].Name, lag, reasons);
                 allReasons |= reasons;
-                topic?.AddGroup(lags[i].Lag);
+
+                // A mirror's offsets only record its progress, and stay behind once it has ended.
+                topic?.AddGroup(group.Name == MirrorProgress.Group ? 0 : lags[i].Lag);
                 total += lags[i].Lag;
             }
 

@@ -3,6 +3,7 @@ using System.Net;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Operations.Settings;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
@@ -15,8 +16,6 @@ namespace Barnabas.WebConsole.Topics;
 /// <summary>The API calls of the topic pages. Stateless.</summary>
 internal static class TopicApi
 {
-    private const string PolicyKey = "cleanup.policy", TieringKey = "remote.storage.enable";
-
     public static async Task<object> ListAsync(ApiCall call, TimeProvider time)
     {
         var survey = await call.SurveyAsync();
@@ -42,11 +41,17 @@ internal static class TopicApi
         var tiers = storage?.IsTiered == true ? await PartitionTiers.OfAsync(call.Session.Brokers, topic.Partitions) : null;
         var held = await new LogBoundsLookup(call.Admin, LogBoundsLookup.ShortTimeout, call.Aborted)
             .HeldAsync(await call.Session.Brokers.LogsAsync(topic.Partitions), time.GetUtcNow().ToUnixTimeMilliseconds());
+        var readers =
+            from reader in survey.Groups.All
+            from read in reader.Lags ?? []
+            where read.Topic == topic.Name
+            select reader with { Lag = read.Lag, Reasons = read.Reasons };
         return new Fields
         {
             ["gaps"] = error is null ? survey.Gaps : [.. survey.Gaps, $"Whether the topic is compacted is unknown. {error}"],
             ["summary"] = topic,
             ["cleanupPolicy"] = storage?.CleanupPolicy,
+            ["retention"] = storage?.Retention?.ToString(),
             ["copy"] = storage?.IsCopy == true ? (await TopicCopies.DescribeAsync(call, survey, [topic], time))[0] : null,
             ["partitions"] = topic.Partitions,
             ["tiers"] = tiers,
@@ -60,11 +65,7 @@ internal static class TopicApi
                     ["ageMs"] = log.Value.Transaction?.Age?.TotalMilliseconds,
                     ["reason"] = log.Value.Hold,
                 },
-            ["groups"] =
-                from reader in survey.Groups.All
-                from read in reader.Lags ?? []
-                where read.Topic == topic.Name
-                select reader with { Lag = read.Lag, Reasons = read.Reasons },
+            ["groups"] = await call.Session.Ages.AddToAsync(readers, survey, topic.Name),
         };
     }
 
@@ -102,18 +103,19 @@ internal static class TopicApi
             var request = new DescribeConfigsRequest();
             foreach (string topic in chunk)
             {
-                request.Resources.Add(new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = topic, ConfigurationKeys = [PolicyKey, TieringKey, MirrorSetting.Key] });
+                request.Resources.Add(new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = topic, ConfigurationKeys = [.. Retention.Keys, MirrorSetting.Key] });
             }
 
             foreach (var result in (await call.Session.Brokers.SendAsync(broker, request)).Results)
             {
-                if (result.Configs.Find(static config => config.Name == PolicyKey)?.Value is { } policy)
+                string? ValueOf(string key) => result.Configs.Find(config => config.Name == key)?.Value;
+                if (ValueOf(Retention.Policy) is { } policy)
                 {
-                    string? tiering = result.Configs.Find(static config => config.Name == TieringKey)?.Value;
                     found[result.ResourceName] = new TopicStorage(
                         policy.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
-                        bool.TryParse(tiering, out bool isTiered) && isTiered,
-                        MirrorSetting.Parse(result.Configs.Find(static config => config.Name == MirrorSetting.Key)?.Value) is not null);
+                        bool.TryParse(ValueOf(Retention.Tiering), out bool isTiered) && isTiered,
+                        MirrorSetting.Parse(ValueOf(MirrorSetting.Key)) is not null,
+                        ValueOf(Retention.Time) is null ? null : Retention.Of(key => ValueOf(key) ?? "-1"));
                 }
             }
         }
@@ -131,7 +133,7 @@ internal static class TopicApi
     }
 
     /// <summary>How a topic keeps its records.</summary>
-    private sealed record TopicStorage(string[] CleanupPolicy, bool IsTiered, bool IsCopy);
+    private sealed record TopicStorage(string[] CleanupPolicy, bool IsTiered, bool IsCopy, Retention? Retention);
 
     internal sealed record Creation(int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Config = null);
 }

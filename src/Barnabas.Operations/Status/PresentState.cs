@@ -1,6 +1,6 @@
 using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Lag;
 using Barnabas.Protocol.History;
 
 namespace Barnabas.Operations.Status;
@@ -10,7 +10,8 @@ internal static class PresentState
 {
     /// <summary>Also says what could not be read.</summary>
     public static async Task<(List<HistoryEvent> Events, string? Gap)> FindAsync(
-        IAdminClient admin, Func<Task<ClusterStatus>> check, HistoryQuery query, long nowMs, CancellationToken cancellation)
+        IAdminClient admin, Func<Task<ClusterStatus>> check, HistoryQuery query, LagEvents.AgeLookup findAges, long nowMs,
+        CancellationToken cancellation)
     {
         ClusterStatus? status;
         try
@@ -28,7 +29,7 @@ internal static class PresentState
             return ([.. status.EventsOf(query)], "The present offsets are unknown, because there is no controller.");
         }
 
-        var (lags, gap) = await LagEvents.FindAsync(admin, query, nowMs, cancellation).ConfigureAwait(false);
+        var (lags, gap) = await LagEvents.FindAsync(admin, query, findAges, nowMs, cancellation).ConfigureAwait(false);
         return ([.. lags, .. status?.EventsOf(query) ?? []], gap);
     }
 }

@@ -1,5 +1,6 @@
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
+using Barnabas.Operations.Topics;
 using Barnabas.Tools.Presenting;
 
 namespace Barnabas.Tools.Clusters;
@@ -34,7 +35,9 @@ internal static class StatusText
         };
         yield return $"Brokers     {brokers.Count(static broker => broker.Value == BrokerState.Up)} of {brokers.Count} up";
         yield return $"Controller  {controller}{(status.Facts.Voters is { Count: > 0 } voters ? $" ({StatusWords.Named("voter", voters)})" : "")}";
-        yield return $"Topics      {status.Topics.Count}, with {Counted.Of(status.Topics.Values.Sum(), "partition")}";
+        var partitions = status.Topics.ToLookup(static topic => InternalTopic.Is(topic.Key), static topic => topic.Value);
+        string inside = partitions.Contains(true) ? $", and {partitions[true].Count()} internal with {partitions[true].Sum()}" : "";
+        yield return $"Topics      {partitions[false].Count()}, with {Counted.Of(partitions[false].Sum(), "partition")}{inside}";
         yield return "Backup      " + status switch
         {
             { BackupAgeMs: { } ageMs } => $"{ageMs / 1000} s old",

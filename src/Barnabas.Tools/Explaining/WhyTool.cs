@@ -3,6 +3,7 @@ using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Clusters;
+using Barnabas.Operations.Lag;
 using Barnabas.Operations.Status;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
@@ -67,10 +68,14 @@ internal sealed class WhyTool : Tool
 
         await using var admin = new AdminClient(options);
         var queues = await QueueEvents.FindAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
-        var (lags, gap) = await PresentState.FindAsync(admin, () => StatusRun.CheckAsync(run, options), query, run.Context.NowMs, run.Cancellation)
+        LagEvents.AgeLookup findAges = places => new LagWatch(admin, run.Context.Time).WatchAsync(places, run.Context.Error.WriteLine, run.Cancellation);
+        var (lags, gap) = await PresentState
+            .FindAsync(admin, () => StatusRun.CheckAsync(run, options), query, findAges, run.Context.NowMs, run.Cancellation)
             .ConfigureAwait(false);
         report = await SkipEvents.AddAsync(admin, query, report, run.Context.NowMs, run.Cancellation).ConfigureAwait(false);
-        Show(run, $"Events of {kind} {name}", [.. report.Events, .. queues, .. lags]);
+
+        // A group's lag is the usual question, and the events of its members may be many.
+        Show(run, $"Events of {kind} {name}", query.Kind == HistoryKind.Group ? [.. lags, .. report.Events, .. queues] : [.. report.Events, .. queues, .. lags]);
         if (gap is not null)
         {
             run.Context.Error.WriteLine(gap);
@@ -112,7 +117,14 @@ internal sealed class WhyTool : Tool
             problem = failure?.Message ?? problem;
         }
 
-        throw new ToolException(problem ?? "This cluster keeps no events: its brokers run Apache Kafka or an older Barnabas.");
+        const string NoEvents = "This cluster keeps no events: its brokers run Apache Kafka or an older Barnabas.";
+        if (problem is not null || query.Kind != HistoryKind.Group)
+        {
+            throw new ToolException(problem ?? NoEvents);
+        }
+
+        run.Context.Error.WriteLine($"{NoEvents} Only the group's lag is shown.");
+        return new HistoryReport(ErrorCode.None, [], []);
     }
 
     private static HistoryQuery QueryOf(string? kind, string name) => kind switch

@@ -27,6 +27,9 @@ public abstract class Tool
     /// <summary>Commands within this tool that share none of its flags.</summary>
     internal virtual IEnumerable<Tool> Verbs => [];
 
+    /// <summary>The flags of a subtool's parent that it refuses, and that its help therefore leaves out.</summary>
+    internal virtual IEnumerable<Option> RefusedOptions => [];
+
     private Option<string?> Output { get; } = OutputFlag();
 
     private Option<bool> Version { get; } = Flags.Switch("--version", "Prints this tool's version, and the Kafka version that it corresponds to.");
@@ -85,7 +88,7 @@ public abstract class Tool
     private Command ToSubcommand(Tool parent, ToolContext context, string path)
     {
         string examples = string.Concat(Examples.Select(example => $"\n  {path} {Name} {example}".TrimEnd()));
-        var command = new Command(Name, $"{Summary}\n\nExample:{examples}");
+        var command = new Subcommand(Name, $"{Summary}\n\nExample:{examples}", RefusedOptions);
         foreach (var argument in Arguments)
         {
             command.Add(argument);
@@ -132,6 +135,17 @@ public abstract class Tool
         catch (Exception e) when (AccessFailure.Explain(this, run, e) is { } explained)
         {
             throw explained;
+        }
+    }
+
+    internal sealed class Subcommand(string name, string description, IEnumerable<Option> refused) : Command(name, description)
+    {
+        public void HideRefusedOptions()
+        {
+            foreach (Option option in refused)
+            {
+                option.Hidden = true;
+            }
         }
     }
 }

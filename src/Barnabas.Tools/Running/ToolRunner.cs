@@ -49,6 +49,11 @@ internal static class ToolRunner
                 return 0;
             }
 
+            if (parsed is { Action: HelpAction, CommandResult.Command: Tool.Subcommand subcommand })
+            {
+                subcommand.HideRefusedOptions();
+            }
+
             return await parsed.InvokeAsync(
                 new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null, Output = help, Error = context.Error },
                 cancellation).ConfigureAwait(false);

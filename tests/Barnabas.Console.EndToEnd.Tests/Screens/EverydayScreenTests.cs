@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Barnabas.Client.Records;
 using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Barnabas.WebConsole.Tests.Fixtures;
 using Microsoft.Playwright;
@@ -18,6 +19,56 @@ public sealed class EverydayScreenTests(ShopInBrowser shop)
         await tab.SeeAsync("cannot be undone");
         Assert.Equal(0, await tab.Page.Locator("main .danger, dialog .notice").CountAsync());
         await tab.ConfirmAsync("Cancel");
+    }
+
+    [Theory]
+    [InlineData("retention.ms", "2592000000", "Keeps 30 days")]
+    [InlineData("cleanup.policy", "compact", "Keeps the latest record of each key")]
+    public async Task A_topic_says_what_it_keeps(string key, string value, string note)
+    {
+        await shop.Site.Cluster.CreateTopicAsync(key, 1, (key, value));
+        var tab = await shop.OpenAsync($"topic?topic={key}");
+        await Assertions.Expect(tab.Page.Locator(".note")).ToHaveTextAsync(note, new LocatorAssertionsToHaveTextOptions { IgnoreCase = true });
+        await shop.Site.CallAsync($"DELETE topic?topic={key}");
+    }
+
+    [Fact]
+    public async Task A_record_leads_to_its_neighbours_in_the_list()
+    {
+        var tab = await shop.OpenAsync("topic?topic=shop.refunds&from=offset&at=10");
+        await tab.PressAsync("Open offset 10 of partition 0");
+        await tab.PressAsync("Next");
+        await tab.SeeAsync("order-11");
+
+        // The list ends here, and the button keeps the focus.
+        await tab.Page.Keyboard.PressAsync("Enter");
+        await tab.SeeAsync("Partition 0, offset 11");
+        await tab.PressAsync("Previous");
+        await tab.SeeAsync("order-10");
+        await tab.ConfirmAsync("Close");
+    }
+
+    [Fact]
+    public async Task Commits_are_readable()
+    {
+        var tab = await shop.OpenAsync("topic?topic=__consumer_offsets&filter=ledger");
+        await tab.SeeAsync("""{"group":"ledger","topic":"shop.payments","partition":1} {"offset":205,""");
+    }
+
+    [Fact]
+    public async Task The_form_proposes_the_type_of_the_newest_records()
+    {
+        int id = await SchemaSamples.RegisterAsync(shop.Site, "returns-Refund", "PROTOBUF", SchemaSamples.Events);
+        byte[] refund = SchemaSamples.Framed(id, SchemaSamples.RefundIndexes + SchemaSamples.Refund);
+        await shop.Site.FillAsync("returns", 1, 1, _ => new ProducerRecord<string?, byte[]>("", null, refund));
+        var tab = await shop.OpenAsync("topic?topic=returns");
+        await tab.PressAsync("Produce a record");
+        await tab.SeeAsync($"Protobuf, version 1, id {id}");
+        await Assertions.Expect(tab.Page.GetByLabel("Value message")).ToHaveValueAsync("Refund");
+        await tab.FillAsync("Value", """{"amount":5}""");
+        await tab.InspectAsync("produce-followed");
+        await tab.ConfirmAsync("Produce");
+        await tab.SeeAsync("""Refund v1 {"amount":5,""");
     }
 
     [Fact]

@@ -47,7 +47,7 @@ public sealed class GroupScreenTests(ShopInBrowser shop)
             consumer.Subscribe(["parcels"]);
             await Wait.UntilAsync(async () => (await consumer.PollAsync(TimeSpan.FromSeconds(1))).Count > 0);
             await tab.SeeAsync("parcels 2 packer 120 200 80");
-            await tab.InspectAsync("group");
+            await tab.InspectAsync("group-running");
             await tab.FollowAsync("Members");
             await tab.SeeAsync("parcels: 0, 1, 2");
             await tab.InspectAsync("members");
@@ -67,6 +67,33 @@ public sealed class GroupScreenTests(ShopInBrowser shop)
         Assert.Equal([150, 150, 150], (await cluster.Admin.ListConsumerGroupOffsetsAsync("shipping")).Values.Select(offset => offset.Value!.Offset));
         await tab.FollowAsync("Why");
         await tab.SeeAsync("left");
+    }
+
+    [Fact]
+    public async Task A_partition_that_stands_still_is_marked_and_leads_to_its_record()
+    {
+        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        await shop.Site.FillAsync("invoices", 3, 600, number => Shop.Order(number) with { Timestamp = now - ((600 - number) * 9000) });
+        await shop.Site.CommitAsync("accounting", "invoices", 200, 41, 200);
+        await using var consumer = shop.Site.Cluster.CreateConsumer<string, string>(
+            new ConsumerOptions { GroupId = "accounting", ClientId = "bookkeeper", EnableAutoCommit = false });
+        consumer.Subscribe(["invoices"]);
+        await Wait.UntilAsync(async () => (await consumer.PollAsync(TimeSpan.FromSeconds(1))).Count > 0);
+
+        var tab = await shop.OpenAsync("group?group=accounting");
+        await tab.SeeAsync("invoices 1 bookkeeper 41 200 159 1.2 hours Stuck at 41");
+        await tab.InspectAsync("group");
+        await tab.OpenSectionAsync("Groups");
+        await tab.SeeAsync("accounting Stable classic 1 159 1.2 hours Stuck");
+        await tab.InspectAsync("groups-stuck");
+        await tab.OpenSectionAsync("Cluster");
+        await tab.SeeAsync("accounting 159 · 1.2 hours behind Stuck");
+        await tab.InspectAsync("overview-stuck");
+
+        await tab.FollowAsync("accounting");
+        await tab.FollowAsync("Stuck at 41");
+        await tab.PressAsync("Open offset 41 of partition 1");
+        await tab.SeeAsync("order-124");
     }
 
     [Fact]

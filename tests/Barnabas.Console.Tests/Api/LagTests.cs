@@ -1,5 +1,9 @@
+using Barnabas.Client;
 using Barnabas.Client.Consuming;
+using Barnabas.Operations.Lag;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.History;
+using Barnabas.Testing.Time;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Api;
@@ -78,6 +82,51 @@ public sealed class LagTests(Shop shop)
         await transaction.CommitAsync();
         await Site.CommitAsync("held", "held", 1);
         await Site.UntilAsync("GET group?group=held", static group => (string?)group["reason"] == "transaction marker");
+    }
+
+    [Fact]
+    public async Task Lists_and_pages_have_the_age_of_the_lag_and_a_mirrors_lag_is_not_a_topics_worst()
+    {
+        await Site.FillAsync("aged", 1, 5, Shop.Order);
+        await Site.CommitAsync("aged", "aged", 3);
+        await Site.CommitAsync(MirrorProgress.Group, "aged", 0);
+
+        var page = await Site.CallAsync("GET group?group=aged");
+        long written = (long)page["time"]! - (long)page["offsets"]![0]!["ageMs"]!;
+        Assert.InRange(written, Shop.Opening - 60_000, Shop.Opening + 3000);
+        foreach (string list in new[] { "groups", "topic?topic=aged" })
+        {
+            await Site.UntilAsync($"GET {list}", static found => found["groups"]!.AsArray().Any(static row => (string?)row!["name"] == "aged" && row["ageMs"] is not null));
+        }
+
+        Assert.Equal(2, (long)(await Site.CallAsync("GET topic?topic=aged"))["summary"]!["lag"]!);
+        await Site.CallAsync($"DELETE group?group={MirrorProgress.Group}");
+    }
+
+    [Fact]
+    public async Task An_offset_is_stuck_once_it_has_stood_before_an_old_record()
+    {
+        var partition = new TopicPartition("shop.refunds", 0);
+        var time = new ManualTime(DateTimeOffset.FromUnixTimeMilliseconds(Shop.Opening));
+        await using var admin = Site.Cluster.CreateAdmin();
+        await admin.DescribeClusterAsync();
+        var watch = new LagWatch(admin, time);
+
+        Assert.False(await IsStuckAsync(after: 30, offset: 0));
+        Assert.False(await IsStuckAsync(after: 40, offset: 0));
+        Assert.True(await IsStuckAsync(after: 6, offset: 0));
+
+        // The offset has been seen to move, so its consumer may just commit seldom.
+        Assert.False(await IsStuckAsync(after: 1, offset: 1));
+        Assert.False(await IsStuckAsync(after: 30, offset: 1));
+        Assert.True(await IsStuckAsync(after: 30, offset: 1));
+
+        async Task<bool> IsStuckAsync(int after, long offset)
+        {
+            time.Advance(TimeSpan.FromSeconds(after));
+            var place = new GroupPlace("watched", partition, Leader: 1, offset, Lag: 12 - offset) { Committed = offset };
+            return (await watch.LookAsync([place], default)).Find("watched", partition)!.IsStuck;
+        }
     }
 
     private static string LabelsOf(string name) => $$"""{consumergroup="{{name}}",topic="{{name}}"}""";

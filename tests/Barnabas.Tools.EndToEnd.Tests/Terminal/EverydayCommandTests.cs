@@ -73,7 +73,7 @@ public sealed partial class EverydayCommandTests
     {
         await RunAsync("barnabas consume orders --until end --group billing");
         Assert.Contains("orders 3 1 0", await RunAsync("barnabas groups seek billing --to start --yes"));
-        Assert.Matches(@"^billing \w+ Empty 1 orders$", (await RunAsync("barnabas groups list"))[1]);
+        Assert.Matches(@"^billing \w+ Empty 1 orders \d+(s|min)$", (await RunAsync("barnabas groups list"))[1]);
         string[] group = await RunAsync("barnabas groups describe billing");
         Assert.Equal(6, group.Count(static line => line.StartsWith("orders ", StringComparison.Ordinal)));
         Assert.Equal("Total lag: 1", group[^1]);

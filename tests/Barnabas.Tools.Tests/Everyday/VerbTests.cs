@@ -53,6 +53,19 @@ public sealed class VerbTests : Workstation
         Assert.Equal(["d", "e", "f"], (await LinesAsync("consume orders -g billing --until end")).Append(first).Order());
     }
 
+    [Theory]
+    [InlineData("start", false)]
+    [InlineData("status", true)]
+    public async Task Help_lists_the_connections_flags_only_where_they_work(string verb, bool isListed) =>
+        Assert.Equal(isListed, string.Concat(await LinesAsync($"cluster {verb} --help")).Contains("--command-config"));
+
+    [Fact]
+    public async Task Status_counts_internal_topics_apart()
+    {
+        await Kafka.CreateTopicAsync("__own", 5);
+        Assert.Contains("Topics      1, with 3 partitions, and 1 internal with 5", (await RunAsync("cluster status", [])).Lines);
+    }
+
     [Fact]
     public async Task Help_has_the_verbs_before_Kafkas_flags() =>
         Assert.Equal(["Commands:", "Options:"], (await LinesAsync("topics --help")).Intersect(["Options:", "Commands:"]));

@@ -9,7 +9,7 @@ import { offsetAt, time } from "../page/time";
 import { bytes, duration, number, total } from "../page/words";
 import { Balancing } from "./balance";
 import { Drain, JobStatus, Moves, type Job, type Move } from "./moves";
-import { DiskUse, MostLag, Traffic, type Counters } from "./overview";
+import { DiskUse, MostLag, Traffic, type Counters, type Lagging } from "./overview";
 import { Problems, type Problem } from "./problems";
 import { Old, Troubles, type Trouble } from "./troubles";
 import { RecentChanges } from "./why";
@@ -42,6 +42,7 @@ interface Voter {
 interface Description {
     clusterId: string;
     partitions: number;
+    internalPartitions: number;
     /** False in ZooKeeper mode. */
     hasQuorum: boolean;
     lacksController: boolean;
@@ -59,7 +60,7 @@ interface Description {
     /** Null if the cluster has none. */
     backup: { ageMs: Figure } | null;
     mirror: { ageMs: Figure } | null;
-    lagging: { name: string; lag: number }[];
+    lagging: Lagging[];
 }
 
 const tones = { Up: "good", Unknown: "warn", Down: "bad" } as const;
@@ -80,6 +81,7 @@ export function Cluster() {
             <Await resource={resource}>
                 {({
                     partitions,
+                    internalPartitions,
                     hasQuorum,
                     lacksController,
                     problems,
@@ -105,7 +107,12 @@ export function Cluster() {
                             facts={{
                                 "Brokers up": `${brokers.filter((broker) => broker.state === "Up").length} of ${brokers.length}`,
                                 Controller: lacksController ? <span class="alarm bad">None</span> : figure(controller, (id) => `Node ${id}`),
-                                Partitions: number(partitions),
+                                Partitions: (
+                                    <>
+                                        {number(partitions - internalPartitions)}{" "}
+                                        {internalPartitions > 0 && <small class="aside">and {number(internalPartitions)} internal</small>}
+                                    </>
+                                ),
                                 "Under-replicated": (
                                     <>
                                         {alarm(troubles.filter(({ state }) => state === "UnderReplicated").length, "warn")} {lacksController && <Old />}

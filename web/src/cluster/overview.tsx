@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useRef } from "preact/hooks";
+import { ageOf, Stuck, type GroupSummary } from "../groups/groups";
 import type { Figure } from "../page/api";
 import { Chart, useSamples } from "../page/chart";
 import { link } from "../page/layout";
@@ -42,7 +43,8 @@ export function Traffic({ title, direction, ...reading }: Reading & { title: str
 interface Bar {
     name: ComponentChildren;
     share: number;
-    text: string;
+    text: ComponentChildren;
+    tone?: "neutral" | "warn";
 }
 
 const Bars = ({ title, bars, empty }: { title: string; bars: Bar[]; empty: string }) => (
@@ -50,8 +52,8 @@ const Bars = ({ title, bars, empty }: { title: string; bars: Bar[]; empty: strin
         <figcaption>
             <b>{title}</b>
         </figcaption>
-        {bars.map(({ name, share, text }) => (
-            <div class="row gauge" style={{ "--share": `${100 * share}%` }}>
+        {bars.map(({ name, share, text, tone }) => (
+            <div class={`row gauge ${tone ?? ""}`} style={{ "--share": `${100 * share}%` }}>
                 <span>{name}</span> <span class="muted">{text}</span>
             </div>
         ))}
@@ -76,10 +78,20 @@ export function DiskUse({ brokers }: { brokers: Disks[] }) {
     return <Bars title="Disk use" bars={bars} empty="No brokers." />;
 }
 
-export const MostLag = ({ groups, isComplete }: { groups: { name: string; lag: number }[]; isComplete: boolean }) => (
-    <Bars
-        title="Groups with the most lag"
-        bars={groups.map(({ name, lag }) => ({ name: link("group", name), share: lag / groups[0].lag, text: number(lag) }))}
-        empty={isComplete ? "No group has a known lag." : "Unknown."}
-    />
-);
+export type Lagging = GroupSummary & { lag: number };
+
+export function MostLag({ groups, isComplete }: { groups: Lagging[]; isComplete: boolean }) {
+    const most = Math.max(...groups.map((group) => group.lag));
+    const bars = groups.map((group): Bar => ({
+        name: link("group", group.name),
+        share: group.lag / most,
+        tone: group.isStuck ? "warn" : "neutral",
+        text: (
+            <>
+                {number(group.lag)}
+                {group.ageMs !== null && ` · ${ageOf(group)} behind`} <Stuck isStuck={group.isStuck} />
+            </>
+        ),
+    }));
+    return <Bars title="Groups with the most lag" bars={bars} empty={isComplete ? "No group has a known lag." : "Unknown."} />;
+}

@@ -1,19 +1,21 @@
 import { Events } from "../cluster/why";
 import { change, url, type Figure } from "../page/api";
 import { Dialog, Field, Opens, type Values } from "../page/forms";
-import { Await, Facts, figure, Heading, link, Tabs, NoCommits } from "../page/layout";
+import { Await, Facts, figure, Heading, link, Notice, Tabs, NoCommits } from "../page/layout";
 import { useResource } from "../page/live";
 import { href, parameter } from "../page/route";
 import { session } from "../page/session";
 import { amount, minor, Table, text } from "../page/table";
 import { count, number, spaced, total, visible } from "../page/words";
 import { LagChart } from "./chart";
-import { LagReason } from "./groups";
+import { ageOf, LagReason, type Aged } from "./groups";
 import { Members, topicsOf, type Member } from "./members";
 import { Queue, type QueueDescription } from "./queue";
 import { Reset } from "./reset";
 
-interface Offset {
+interface Offset extends Aged {
+    /** The record before which the offset stands still. */
+    stuckAt: number | null;
     topic: string;
     partition: number;
     committed: number | null;
@@ -25,6 +27,7 @@ interface Offset {
 
 interface Description {
     time: number;
+    ageGap: string | null;
     skipped: number;
     reason: string | null;
     state: string;
@@ -46,6 +49,7 @@ export function Group() {
     const committed = data?.offsets.filter((offset) => offset.committed !== null);
     const lags = data?.offsets.map((offset) => offset.lag);
     const lag = lags?.length ? total(lags) : null;
+    const oldest = data?.offsets.filter((offset) => offset.ageMs !== null).sort((a, b) => b.ageMs! - a.ageMs!)[0];
     const remove = (
         <Dialog title={`Delete ${group}?`} action="Delete" isDangerous submit={() => change("DELETE", path).then(() => (location.hash = "/groups"))}>
             <p>This deletes the group's offsets. If its consumers return, they start where their auto.offset.reset says.</p>
@@ -71,7 +75,7 @@ export function Group() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ time, state, type, assignor, coordinator, members, offsets, reason, skipped }) => (
+                {({ time, state, type, assignor, coordinator, members, offsets, reason, skipped, ageGap }) => (
                     <>
                         <Facts
                             facts={{
@@ -83,6 +87,7 @@ export function Group() {
                                     <NoCommits />
                                 ),
                                 ...(skipped > 0 && { Skipped: count(skipped, "record") }),
+                                ...(oldest && { "Oldest unread": ageOf(oldest) }),
                                 State: spaced(state),
                                 Members: members.length,
                                 Protocol: type.toLowerCase(),
@@ -90,6 +95,7 @@ export function Group() {
                                 Coordinator: `Broker ${coordinator}`,
                             }}
                         />
+                        <Notice>{ageGap && visible(ageGap)}</Notice>
                         <LagChart group={group} lag={lag} at={time} />
                         <Tabs
                             query={{ group }}
@@ -125,6 +131,8 @@ const DeleteOffsets = ({ group, offsets }: { group: string; offsets: Offset[] })
     </Dialog>
 );
 
+const recordsFrom = ({ topic, partition }: Offset, offset: number) => href("topic", { topic, partition: `${partition}`, from: "offset", at: `${offset}` });
+
 const Offsets = ({ offsets }: { offsets: Offset[] }) => (
     <Table<Offset>
         label="Offsets"
@@ -147,20 +155,32 @@ const Offsets = ({ offsets }: { offsets: Offset[] }) => (
             {
                 title: "Committed",
                 style: "number",
-                cell: ({ topic, partition, committed }) =>
-                    committed === null ? (
+                cell: (row) =>
+                    row.committed === null ? (
                         "–"
                     ) : (
-                        <a
-                            title="Show the records that the group reads next"
-                            href={href("topic", { topic, partition: `${partition}`, from: "offset", at: `${committed}` })}
-                        >
-                            {number(committed)}
+                        <a title="Show the records that the group reads next" href={recordsFrom(row, row.committed)}>
+                            {number(row.committed)}
                         </a>
                     ),
             },
             minor(amount("End offset", (row) => row.end)),
             amount("Lag", (row) => row.lag),
+            {
+                title: "Oldest unread",
+                style: "number minor",
+                order: (row) => row.ageMs ?? -1,
+                cell: (row) => (
+                    <>
+                        {ageOf(row)}{" "}
+                        {row.stuckAt !== null && (
+                            <a class="badge warn" title="The offset stands still. Show the record that waits" href={recordsFrom(row, row.stuckAt)}>
+                                Stuck at {number(row.stuckAt)}
+                            </a>
+                        )}
+                    </>
+                ),
+            },
         ]}
     />
 );

@@ -2,10 +2,17 @@ import { type Figure } from "../page/api";
 import { Await, Badge, Facts, figure, Gaps, Heading, link, Outdated, Search, searched, NoCommits } from "../page/layout";
 import { useResource } from "../page/live";
 import { amount, minor, Table, text, type Column } from "../page/table";
-import { number, spaced, total } from "../page/words";
+import { duration, number, spaced, total } from "../page/words";
 import { DeadLetterNote } from "./queue";
 
-export interface GroupSummary {
+/** Of the oldest unread record. */
+export interface Aged {
+    ageMs: Figure;
+    mayBeOlder: boolean;
+}
+
+export interface GroupSummary extends Aged {
+    isStuck: boolean;
     name: string;
     state: string;
     type: string;
@@ -34,6 +41,25 @@ const stateColumn: Column<GroupSummary> = {
 
 export const LagReason = ({ reason }: Pick<GroupSummary, "reason">) => (reason ? <small class="reason">{reason}</small> : null);
 
+/** Its offsets only record a mirror's progress. */
+const mirrorGroup = "barnabas-mirror";
+
+export const ageOf = ({ ageMs, mayBeOlder }: Aged) =>
+    ageMs === null ? "–" : `${mayBeOlder ? "over " : ""}${duration(Math.max(ageMs - (ageMs % 1000), 1000))}`;
+
+export const Stuck = ({ isStuck }: { isStuck: boolean }) => (isStuck ? <Badge tone="warn">Stuck</Badge> : null);
+
+const ageColumn: Column<GroupSummary> = {
+    title: "Oldest unread",
+    style: "number minor",
+    order: (group) => group.ageMs ?? -1,
+    cell: (group) => (
+        <>
+            {ageOf(group)} <Stuck isStuck={group.isStuck} />
+        </>
+    ),
+};
+
 const lagColumn: Column<GroupSummary> = {
     ...amount("Lag", (group) => group.lag),
     cell: (group) =>
@@ -53,7 +79,14 @@ export const GroupTable = ({ groups, empty }: { groups: GroupSummary[]; empty: s
         rows={groups}
         sort="-Lag"
         empty={empty}
-        columns={[nameColumn, stateColumn, minor(text("Protocol", (group) => group.type)), minor(amount("Topics", (group) => group.topics)), lagColumn]}
+        columns={[
+            nameColumn,
+            stateColumn,
+            minor(text("Protocol", (group) => group.type)),
+            minor(amount("Topics", (group) => group.topics)),
+            lagColumn,
+            ageColumn,
+        ]}
     />
 );
 
@@ -110,7 +143,7 @@ export function Groups() {
                                 Groups: number(rows.length),
                                 Stable: inState(/Stable/),
                                 Rebalancing: inState(/Rebalance|Assigning|Reconciling/),
-                                "Total lag": figure(gaps.length ? null : total(rows.map((group) => group.lag))),
+                                "Total lag": figure(gaps.length ? null : total(rows.filter((group) => group.name !== mirrorGroup).map((group) => group.lag))),
                             }}
                         />
                         <div class="row">

@@ -48,7 +48,7 @@ export const wrapping = (name: string) => name.split(/(?<=\.)/).flatMap((part) =
 export const link = (kind: "topic" | "group" | "subject", name: string) => <a href={href(kind, { [kind]: name })}>{visible(name) || "(no name)"}</a>;
 
 /** Takes the focus, so that keyboards and screen readers start at the new page. */
-export function Heading({ title, children }: Parent & { title: string }) {
+export function Heading({ title, note, children }: Parent & { title: string; note?: string | null }) {
     const heading = useRef<HTMLHeadingElement>(null);
     useLayoutEffect(() => {
         document.title = [session()?.clusterName, visible(title), "Barnabas"].filter(Boolean).join(" · ");
@@ -59,6 +59,7 @@ export function Heading({ title, children }: Parent & { title: string }) {
             <h1 ref={heading} tabIndex={-1}>
                 {visible(title)}
             </h1>
+            {note && <p class="muted note">{note}</p>}
             <div class="row">{children}</div>
         </div>
     );

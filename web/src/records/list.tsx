@@ -16,8 +16,8 @@ const previewLength = 200,
     previewHeaders = 4,
     hexBeforeText = 8;
 
-function preview(record: KafkaRecord, part: Part, decoders: Decoders) {
-    const { text, format, fault, schema, message } = read(record, part, decoders);
+function preview(topic: string, record: KafkaRecord, part: Part, decoders: Decoders) {
+    const { text, format, fault, schema, message } = read(record, part, decoders, topic);
     if (text === null) return <span class="muted">null</span>;
     if (format === "Hex") {
         const printable = toPrintable(fromHex(text.slice(0, 3 * previewLength)));
@@ -48,11 +48,11 @@ const previewOfHeaders = ({ headers }: KafkaRecord) =>
         </>
     ));
 
-const rowOf = (record: KafkaRecord, decoders: Decoders) => ({
+const rowOf = (topic: string, record: KafkaRecord, decoders: Decoders) => ({
     record,
     failure: failureOf(record)?.brief.slice(0, previewLength),
-    key: preview(record, "key", decoders),
-    value: preview(record, "value", decoders),
+    key: preview(topic, record, "key", decoders),
+    value: preview(topic, record, "value", decoders),
     headers: previewOfHeaders(record),
     headerCount: record.whole?.headers ?? record.headers.length,
 });
@@ -62,7 +62,7 @@ type Row = ReturnType<typeof rowOf>;
 export function RecordTable({ topic, records, decoders, empty }: { topic: string; records: KafkaRecord[]; decoders: Decoders; empty: string }) {
     // Each record is decoded once, however many pages follow it.
     const decoded = useMemo(() => new WeakMap<KafkaRecord, Row>(), [decoders]);
-    const rows = records.map((record) => decoded.get(record) ?? decoded.set(record, rowOf(record, decoders)).get(record)!);
+    const rows = records.map((record) => decoded.get(record) ?? decoded.set(record, rowOf(topic, record, decoders)).get(record)!);
     const hasFailures = rows.some((row) => row.failure);
     const headers: Column<Row> = {
         title: "Headers",
@@ -106,7 +106,7 @@ export function RecordTable({ topic, records, decoders, empty }: { topic: string
                             onlyReads
                             style="whole-row"
                             label={`Open offset ${record.offset} of partition ${record.partition}`}
-                            dialog={<RecordDetail topic={topic} preview={record} decoders={decoders} />}
+                            dialog={<RecordDetail topic={topic} records={records} first={record} decoders={decoders} />}
                         >
                             {record.offset}
                         </Opens>

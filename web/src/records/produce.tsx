@@ -110,8 +110,12 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
                     {!original && valueFormat === "schema" && ["text", "json"].includes(values.valueFormat) && (
                         <Notice tone="warn">This topic has a schema. Its deserializers cannot read a value that is sent as plain text.</Notice>
                     )}
-                    {values.keyFormat === "schema" && <SchemaFields title="Key" part="key" topic={topic} draft={draft} values={values} written={written?.key} />}
-                    {values.valueFormat === "schema" && <SchemaFields title="Value" part="value" topic={topic} draft={draft} values={values} written={written?.value} />}
+                    {values.keyFormat === "schema" && (
+                        <SchemaFields title="Key" part="key" topic={topic} draft={draft} values={values} written={written?.key} />
+                    )}
+                    {values.valueFormat === "schema" && (
+                        <SchemaFields title="Value" part="value" topic={topic} draft={draft} values={values} written={written?.value} />
+                    )}
                     {values.valueFormat !== "null" && <Field label="Value" name="value" rows={6} initial={draft.value} />}
                     <Field
                         label="Headers"
@@ -169,12 +173,19 @@ function SchemaFields({ title, part, topic, draft, values, written }: SchemaProp
                 <Field label={`${title} subject`} name={subject} initial={draft[subject] ?? shared("subject") ?? `${topic}-${part}`} required />
                 <Field label={`${title} version`} name={version} type="number" min={1} placeholder="Latest" initial={draft[version]} />
                 {(data ? data.type === "Protobuf" : !!draft[message]) && (
-                    <Field label={`${title} message`} name={message} placeholder={types.length ? "" : "The first"} initial={draft[message] ?? shared("message")} />
+                    <Field
+                        label={`${title} message`}
+                        name={message}
+                        placeholder={types.length ? "" : "The first"}
+                        initial={draft[message] ?? shared("message")}
+                    />
                 )}
             </div>
             <Notice>
                 {types.length > 1 &&
-                    visible(`The newest ${part}s have several types: ${types.map((type) => [type.subject, type.message].filter(Boolean).join(" ")).join(", ")}.`)}
+                    visible(
+                        `The newest ${part}s have several types: ${types.map((type) => [type.subject, type.message].filter(Boolean).join(" ")).join(", ")}.`,
+                    )}
             </Notice>
             <Notice tone="warn">{error}</Notice>
             {data && (

@@ -18,15 +18,25 @@ import { Produce } from "./produce";
 import { read } from "./reading";
 import { wholeOf, type KafkaRecord, type Part, type SchemaReading } from "./search";
 
-export function RecordDetail({ topic, preview, decoders }: { topic: string; preview: KafkaRecord; decoders: Decoders }) {
-    const [whole, setWhole] = useState<Loaded<KafkaRecord>>(preview.whole ? {} : { data: preview });
+/** Steps through the records that the list had when the dialog opened. */
+export function RecordDetail({ topic, records, first, decoders }: { topic: string; records: KafkaRecord[]; first: KafkaRecord; decoders: Decoders }) {
+    const [at, setAt] = useState(() => records.indexOf(first));
+    const preview = records[at];
+    const [fetched, setFetched] = useState<Loaded<KafkaRecord> & { of?: KafkaRecord }>({});
+    const whole: Loaded<KafkaRecord> = !preview.whole ? { data: preview } : fetched.of === preview ? fetched : {};
     const [isResending, setResending] = useState(false);
     useLayoutEffect(() => {
         const closed = new AbortController();
-        loaded(wholeOf(topic, preview, closed.signal)).then(setWhole);
+        loaded(wholeOf(topic, preview, closed.signal)).then((news) => closed.signal.aborted || setFetched({ ...news, of: preview }));
         return () => closed.abort();
     }, [preview]);
 
+    // A disabled button would lose the focus at the end of the list.
+    const step = (name: string, to: number) => (
+        <button type="button" aria-disabled={!records[to]} onClick={() => records[to] && setAt(to)}>
+            {name}
+        </button>
+    );
     if (isResending) return <Produce topic={topic} original={whole.data} />;
     return (
         <Dialog title={`Partition ${preview.partition}, offset ${preview.offset}`}>
@@ -34,6 +44,8 @@ export function RecordDetail({ topic, preview, decoders }: { topic: string; prev
                 <p class="muted">
                     {time(preview.timestamp)} {offsetAt(preview.timestamp)}
                 </p>
+                {step("Previous", at - 1)}
+                {step("Next", at + 1)}
                 {!session().isReadOnly && (
                     <button type="button" disabled={!whole.data} onClick={() => setResending(true)}>
                         Send again
@@ -47,8 +59,8 @@ export function RecordDetail({ topic, preview, decoders }: { topic: string; prev
                             {record.transaction && `Consumers with read_committed do not see this record: it is ${record.transaction}.`}
                         </Notice>
                         <Notice tone="warn">{failureOf(record)?.full}</Notice>
-                        <Section title="Key" part="key" topic={topic} record={record} decoders={decoders} />
-                        <Section title="Value" part="value" topic={topic} record={record} decoders={decoders} />
+                        <Section key={`key ${at}`} title="Key" part="key" topic={topic} record={record} decoders={decoders} />
+                        <Section key={`value ${at}`} title="Value" part="value" topic={topic} record={record} decoders={decoders} />
                         {record.headers.length > 0 && (
                             <Table<KafkaRecord["headers"][number]>
                                 label="Headers"
@@ -65,7 +77,7 @@ export function RecordDetail({ topic, preview, decoders }: { topic: string; prev
 
 function Section({ title, part, topic, record, decoders }: { title: string; part: Part; topic: string; record: KafkaRecord; decoders: Decoders }) {
     const [outcome, setOutcome] = useState("");
-    const { text, format, fault, schema, message } = useMemo(() => read(record, part, decoders), [record]);
+    const { text, format, fault, schema, message } = useMemo(() => read(record, part, decoders, topic), [record]);
     const raw = useMemo(() => fromBase64(record[part] ?? ""), [record]);
     if (text === null)
         return (

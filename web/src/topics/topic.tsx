@@ -41,6 +41,8 @@ interface Description {
     summary: TopicSummary;
     /** Null if the user may not see the topic's configuration. */
     cleanupPolicy: string[] | null;
+    /** Continues the name of the topic, as in "keeps 7 days". */
+    retention: string | null;
     copy: Copy | null;
     partitions: Partition[];
     /** Null unless the topic is tiered. */
@@ -59,7 +61,7 @@ export function Topic() {
     const resource = useResource<Description>(url("topic", { topic }));
     return (
         <>
-            <Heading title={topic}>
+            <Heading title={topic} note={resource.data?.retention}>
                 {resource.data?.summary.isInternal === false && (
                     <>
                         <Opens style="quiet" dialog={<Delete topic={resource.data.summary} policy={resource.data.cleanupPolicy} />}>

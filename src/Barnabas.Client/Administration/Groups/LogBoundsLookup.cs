@@ -15,6 +15,9 @@ internal sealed class LogBoundsLookup(IAdminClient admin, TimeSpan timeout, Canc
     /// <inheritdoc cref="ListOffsetsOptions.Leaders"/>
     public IReadOnlyDictionary<TopicPartition, int>? Leaders { get; init; }
 
+    /// <summary>The client id, or the member id of a consumer that has none.</summary>
+    public static string NameOf(ConsumerGroupMember member) => member.ClientId is "" ? member.MemberId : member.ClientId;
+
     public async Task<Dictionary<TopicPartition, LogBounds>> ReadAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
         var bounds = await Task.WhenAll(
@@ -38,7 +41,7 @@ internal sealed class LogBoundsLookup(IAdminClient admin, TimeSpan timeout, Canc
         long nowMs)
     {
         var owners = group.Members
-            .SelectMany(static member => member.Assignment, static (member, id) => (member.ClientId, Id: id))
+            .SelectMany(static member => member.Assignment, static (member, id) => (ClientId: NameOf(member), Id: id))
             .ToLookup(static pair => pair.Id, static pair => pair.ClientId);
         TopicPartition[] unexplained = [.. logs.Keys.Where(id => PositionIn(id) is { Held: > 0 } or { Lag: 1 })];
         await AddTransactionsAsync(logs, unexplained, nowMs).ConfigureAwait(false);

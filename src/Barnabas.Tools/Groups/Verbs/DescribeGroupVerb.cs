@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Barnabas.Client.Administration.Groups;
+using Barnabas.Operations.Lag;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -10,7 +12,7 @@ internal sealed class DescribeGroupVerb : Tool
 {
     internal override string Name => "describe";
 
-    internal override string Summary => "Shows a group's offset and lag in each partition, and the total.";
+    internal override string Summary => "Shows a group's offset, lag and the age of its oldest unread record in each partition, and where it is stuck.";
 
     internal override string[] Examples => ["billing"];
 
@@ -28,18 +30,42 @@ internal sealed class DescribeGroupVerb : Tool
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         GroupProgress group = await GroupProgress.OfAsync(run, admin, run.Get(Group)).ConfigureAwait(false);
-        var partitions = new Listing("Partitions", "Topic", "Partition", "Offset", "End", "Lag", "Client", "Host", "Note")
+        LagAges ages = await new LagWatch(admin, run.Context.Time).WatchAsync([.. group.Places], run.Context.Error.WriteLine, run.Cancellation)
+            .ConfigureAwait(false);
+        var partitions = new Listing("Partitions", "Topic", "Partition", "Offset", "End", "Lag", "Client", "Host", "Note", GroupProgress.AgeColumn(run))
         {
             Minor = ["Host", "End", "Client", "Note"],
             Summed = "Lag",
         };
         foreach (GroupProgress.Row row in group.Rows!)
         {
-            partitions.Add(row.Partition.Topic, row.Partition.Partition, row.Offset, row.End, row.Lag, row.Owner?.ClientId, row.Owner?.Host, row.Note);
+            UnreadRecord? oldest = ages.Find(group.Name, row.Partition);
+            string? client = row.Owner is { } owner ? LogBoundsLookup.NameOf(owner) : null;
+            string? note = oldest is { IsStuck: true } ? $"stuck{(row.Note is null ? "" : ", ")}{row.Note}" : row.Note;
+            partitions.Add(
+                row.Partition.Topic, row.Partition.Partition, row.Offset, row.End, row.Lag, client, row.Owner?.Host, note, GroupProgress.AgeCell(run, oldest));
         }
 
         var listing = new Listing("Group", "Group", "Type", "State", "Partitions");
         run.Results.Show(listing.Add(group.Name, group.Type, group.State, partitions), run.Has(Wide));
+        ReportStuck(run, group, ages);
+        if (ages.Gap is { } gap)
+        {
+            run.Context.Error.WriteLine(gap);
+        }
+
         return 0;
+    }
+
+    private static void ReportStuck(Invocation run, GroupProgress group, LagAges ages)
+    {
+        GroupPlace[] stuck = [.. group.Places.Where(place => ages.Find(group.Name, place.Partition) is { IsStuck: true })];
+        if (stuck.MinBy(place => ages.Find(group.Name, place.Partition)!.Timestamp) is { } worst)
+        {
+            string where = stuck.Length == 1 ? $"{worst.Partition}" : $"{stuck.Length} partitions";
+            string command = LagAges.CommandFor(worst.Partition, ages.Find(group.Name, worst.Partition)!);
+            run.Out.Flush();
+            run.Report(group.Name, $"is stuck in {where}{(worst.HasStopped ? ", and has no members" : "")}. '{command}' shows the oldest record that waits");
+        }
     }
 }

@@ -2,8 +2,10 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Operations.Lag;
 using Barnabas.Protocol.History;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Watching;
 
@@ -28,12 +30,29 @@ internal sealed record GroupProgress(GroupListing Listing, GroupProgress.Row[]? 
         return await ReadAsync(run, admin, [.. groups.OrderBy(static group => group.GroupId, StringComparer.Ordinal)]).ConfigureAwait(false);
     }
 
+    /// <summary>The partitions in which records wait.</summary>
+    public IEnumerable<GroupPlace> Places => (Rows ?? []).Select(static row => row.Place).OfType<GroupPlace>();
+
+    /// <summary>Comes last, so that scripts find the other columns where they were.</summary>
+    public static string AgeColumn(Invocation run) => run.Results.Form == OutputForm.Json ? "Age Ms" : "Age";
+
+    public static object? AgeCell(Invocation run, UnreadRecord? oldest) => run.Results.Form == OutputForm.Json ? oldest?.AgeMs : oldest?.Age;
+
     /// <exception cref="ToolException">The group does not exist, or its offsets are unknown.</exception>
-    public static async Task<GroupProgress> OfAsync(Invocation run, IAdminClient admin, string name)
+    public static async Task<GroupProgress> OfAsync(Invocation run, IAdminClient admin, string name) =>
+        await FindAsync(run, admin, name, static guess => throw new ToolException(guess)).ConfigureAwait(false);
+
+    /// <summary>A group that does not exist has no rows, and <paramref name="onMissing"/> receives a sentence with similar names.</summary>
+    /// <exception cref="ToolException">The group's offsets are unknown.</exception>
+    public static async Task<GroupProgress> FindAsync(Invocation run, IAdminClient admin, string name, Action<string> onMissing)
     {
         var groups = await admin.ListGroupsAsync(new ListGroupsOptions { CachesCoordinators = true }, run.Cancellation).ConfigureAwait(false);
-        GroupListing found = groups.FirstOrDefault(group => group.GroupId == name) ?? throw new ToolException(
-            $"There is no group '{name}': {Suggestion.For(name, groups.Select(static group => group.GroupId), "see 'barnabas groups list'")}");
+        if (groups.FirstOrDefault(group => group.GroupId == name) is not { } found)
+        {
+            onMissing($"There is no group '{name}': {Suggestion.For(name, groups.Select(static group => group.GroupId), "see 'barnabas groups list'")}");
+            return new GroupProgress(new GroupListing(name, "", null, null), []);
+        }
+
         return await ReadAsync(run, admin, [found]).ConfigureAwait(false) is [{ Rows: not null } progress]
             ? progress
             : throw new ToolException($"The offsets of {name} cannot be read: check that it is a group of consumers, and that you may describe it.");
@@ -55,10 +74,11 @@ internal sealed record GroupProgress(GroupListing Listing, GroupProgress.Row[]? 
         var described = await admin.DescribeTopicsAsync(names.Distinct(), null, run.Cancellation).ConfigureAwait(false);
         TopicDescription[] topics = [.. described.Values.Where(static topic => topic.IsSuccess).Select(static topic => topic.Value)];
         var logs = await sampler.LogsAsync(topics, run.Cancellation).ConfigureAwait(false);
+        var leaders = TopicDescriptionCalls.LeadersOf(topics);
         notes.ForEach(run.Context.Error.WriteLine);
         return Array.ConvertAll(groups, group => new GroupProgress(
             group,
-            (OfConsumers(consumers.GetValueOrDefault(group.GroupId)) ?? OfQueue(queues.GetValueOrDefault(group.GroupId)))
+            (OfConsumers(consumers.GetValueOrDefault(group.GroupId)) ?? OfQueue(group.GroupId, queues.GetValueOrDefault(group.GroupId)))
                 ?.OrderBy(static row => row.Partition.Topic, StringComparer.Ordinal).ThenBy(static row => row.Partition.Partition).ToArray()));
 
         bool Exists(TopicPartition id) => described[id.Topic] is { IsSuccess: true } topic && id.Partition < topic.Value.Partitions.Length;
@@ -67,16 +87,28 @@ internal sealed record GroupProgress(GroupListing Listing, GroupProgress.Row[]? 
         {
             var position = new GroupPosition(logs.GetValueOrDefault(id), group.Committed.TryGetValue(id, out long offset) ? offset : null);
             var owner = group.Owners.FirstOrDefault(member => member.Assignment.Contains(id));
-            return new Row(id, position.Committed, position.Log.End, position.Lag, owner, GroupPosition.NamesOf(position.Reasons));
+            return new Row(id, position.Committed, position.Log.End, position.Lag, owner, GroupPosition.NamesOf(position.Reasons))
+            {
+                Place = GroupPlace.Of(group.Name, id, leaders.GetValueOrDefault(id, -1), position, group is { State: GroupState.Empty, HasHadMembers: true }),
+            };
         });
 
-        IEnumerable<Row>? OfQueue(Outcomes<TopicPartition, SharePartitionOffset?>? offsets) => offsets?.Select(pair => pair.Value switch
+        IEnumerable<Row>? OfQueue(string queue, Outcomes<TopicPartition, SharePartitionOffset?>? offsets) => offsets?.Select(pair => pair.Value switch
         {
             { IsSuccess: false } => new Row(pair.Key, null, null, null, null, pair.Value.Error?.Message),
-            { Value: var start } => new Row(pair.Key, start?.StartOffset, logs.GetValueOrDefault(pair.Key).End, start is null ? 0 : start.Lag, null, null),
+            { Value: var start } => new Row(pair.Key, start?.StartOffset, logs.GetValueOrDefault(pair.Key).End, start is null ? 0 : start.Lag, null, null)
+            {
+                // A queue goes on past the record at its start offset, so it does not count as stuck.
+                Place = start is { Lag: > 0 and long lag } && leaders.TryGetValue(pair.Key, out int leader)
+                    ? new GroupPlace(queue, pair.Key, leader, Math.Max(start.StartOffset, logs.GetValueOrDefault(pair.Key).Start ?? 0), lag)
+                    : null,
+            },
         });
     }
 
     /// <summary>One partition. Null means unknown or none.</summary>
-    internal sealed record Row(TopicPartition Partition, long? Offset, long? End, long? Lag, ConsumerGroupMember? Owner, string? Note);
+    internal sealed record Row(TopicPartition Partition, long? Offset, long? End, long? Lag, ConsumerGroupMember? Owner, string? Note)
+    {
+        public GroupPlace? Place { get; init; }
+    }
 }

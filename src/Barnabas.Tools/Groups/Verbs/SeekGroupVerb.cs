@@ -19,9 +19,9 @@ internal sealed class SeekGroupVerb : Tool
     internal override string Summary => "Moves the offsets of a group without members. On a terminal, asks first if that skips or repeats records.";
 
     internal override string[] Examples =>
-        ["billing --to start", "billing --to 2h ago --topic orders", "billing --to 42 --topic orders -p 3"];
+        ["billing --to start", "billing --to 2h ago --topic orders", "billing --to 42 --topic orders -p 3", "billing --by -100"];
 
-    internal override IEnumerable<Option> Options => [To, Topic, Partition, DryRun, Confirmation.Yes, .. Connection.All];
+    internal override IEnumerable<Option> Options => [To, By, Topic, Partition, DryRun, Confirmation.Yes, .. Connection.All];
 
     internal override IEnumerable<Argument> Arguments => [Group, Ago];
 
@@ -37,7 +37,9 @@ internal sealed class SeekGroupVerb : Tool
 
     private Option<string?> To { get; } = Flags.Text("--to", "place", "start, end, an offset, a while ago such as 2h ago, or a time such as 2026-01-31T12:00 (UTC).");
 
-    private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "Only this topic (default: all that the group reads).");
+    private Option<long?> By { get; } = Flags.LongNumber("--by", "n", "Moves each offset by this number instead; back if it is negative.");
+
+    private Option<string?> Topic { get; } = Flags.Text("--topic", "topic", "Only this topic (default: all that the group reads). A new group needs it.");
 
     private Option<int?> Partition { get; } = Flags.Number("--partition", "n", "Only this partition.").Or("-p");
 
@@ -47,18 +49,16 @@ internal sealed class SeekGroupVerb : Tool
 
     internal override async Task<int> RunAsync(Invocation run)
     {
-        SeekTarget target = run.Require(To) switch
-        {
-            "start" => new SeekTarget(SeekTarget.Kind.Earliest),
-            "end" => new SeekTarget(SeekTarget.Kind.Latest),
-            var text when run.Get(Ago) is null && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset) =>
-                new SeekTarget(SeekTarget.Kind.Offset, offset),
-            var time => new SeekTarget(SeekTarget.Kind.Time, TimeArguments.Past(To.Name, time, run.Context.NowMs, "start", "end")),
-        };
+        SeekTarget target = TargetOf(run);
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
-        GroupProgress group = await GroupProgress.OfAsync(run, admin, run.Get(Group)).ConfigureAwait(false);
+        GroupProgress group = await GroupProgress.FindAsync(run, admin, run.Get(Group), guess => AcceptNew(run, guess)).ConfigureAwait(false);
         var offsets = group.Rows!.ToDictionary(static row => row.Partition, static row => row.Offset);
         TopicPartition[] partitions = await PartitionsAsync(run, admin, [.. offsets.Keys]).ConfigureAwait(false);
+        if (target.To == SeekTarget.Kind.Shift && Array.FindAll(partitions, id => offsets.GetValueOrDefault(id) is not null) is [_, ..] movable)
+        {
+            partitions = movable;
+        }
+
         var seek = new GroupSeek(admin, new ListOffsetsOptions(), run.Cancellation);
         SeekStep[] steps = await seek.PlanAsync(partitions, _ => target, offsets).ConfigureAwait(false);
         if (target.To == SeekTarget.Kind.Offset)
@@ -91,6 +91,37 @@ internal sealed class SeekGroupVerb : Tool
         run.Results.Show(listing, isWide: false);
         run.Report(group.Name, run.Has(DryRun) ? $"would {effect}. Nothing was changed" : $"will {effect}");
         return 0;
+    }
+
+    private SeekTarget TargetOf(Invocation run)
+    {
+        if (run.Get(By) is { } shift)
+        {
+            run.Refuse(By.Name, To);
+            return new SeekTarget(SeekTarget.Kind.Shift, shift);
+        }
+
+        return run.Require(To) switch
+        {
+            "start" => new SeekTarget(SeekTarget.Kind.Earliest),
+            "end" => new SeekTarget(SeekTarget.Kind.Latest),
+            var text when run.Get(Ago) is null && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset) =>
+                new SeekTarget(SeekTarget.Kind.Offset, offset),
+            var text when run.Get(Ago) is null && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _) =>
+                throw new UsageException($"{To.Name} is '{text}', but an offset has no sign. For a relative move, write {By.Name} {text}."),
+            var time => new SeekTarget(SeekTarget.Kind.Time, TimeArguments.Past(To.Name, time, run.Context.NowMs, "start", "end", "an offset")),
+        };
+    }
+
+    /// <summary>The name may be misspelt, so the user learns that it is new.</summary>
+    private void AcceptNew(Invocation run, string guess)
+    {
+        if (!run.Has(Topic) || run.Has(By))
+        {
+            throw new ToolException([guess, $"To give a new group its starting point, use {To.Name}, and add {Topic.Name}."]);
+        }
+
+        run.Context.Error.WriteLine($"{run.Get(Group)} is a new consumer group. {guess}");
     }
 
     private async Task<TopicPartition[]> PartitionsAsync(Invocation run, IAdminClient admin, TopicPartition[] committed)

@@ -1,28 +1,34 @@
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 
-namespace Barnabas.Client.Administration.Groups;
+namespace Barnabas.Operations.Lag;
 
 /// <summary>Puts a group's lag and a topic's open transactions into words, for <c>why</c> and the console. Stateless.</summary>
 internal static class LagEvents
 {
     private static readonly TimeSpan Timeout = LogBoundsLookup.ShortTimeout;
 
+    /// <summary>Finds the ages of a group's lag, with or without waiting.</summary>
+    public delegate Task<LagAges> AgeLookup(IReadOnlyCollection<GroupPlace> places);
+
     /// <summary>Returns the present state as events, and says if it could not be read.</summary>
     public static async Task<(List<HistoryEvent> Events, string? Gap)> FindAsync(
-        IAdminClient admin, HistoryQuery query, long nowMs, CancellationToken cancellation)
+        IAdminClient admin, HistoryQuery query, AgeLookup findAges, long nowMs, CancellationToken cancellation)
     {
         try
         {
-            List<HistoryEvent> events = query.Kind switch
+            (List<HistoryEvent> events, string? gap) = query.Kind switch
             {
-                HistoryKind.Group => await OfGroupAsync(admin, query.Name, nowMs, cancellation).ConfigureAwait(false),
-                HistoryKind.Topic => await OfTopicAsync(admin, query, nowMs, cancellation).ConfigureAwait(false),
-                _ => [],
+                HistoryKind.Group => await OfGroupAsync(admin, query.Name, findAges, nowMs, cancellation).ConfigureAwait(false),
+                HistoryKind.Topic => (await OfTopicAsync(admin, query, nowMs, cancellation).ConfigureAwait(false), null),
+                _ => (new List<HistoryEvent>(), null),
             };
-            return ([.. events.OrderBy(static one => one.Topic, StringComparer.Ordinal).ThenBy(static one => one.Partition)], null);
+            return ([.. events.OrderBy(static one => one.Topic, StringComparer.Ordinal).ThenBy(static one => one.Partition)], gap);
         }
         catch (KafkaException e) when (!cancellation.IsCancellationRequested)
         {
@@ -32,14 +38,15 @@ internal static class LagEvents
         }
     }
 
-    private static async Task<List<HistoryEvent>> OfGroupAsync(IAdminClient admin, string name, long nowMs, CancellationToken cancellation)
+    private static async Task<(List<HistoryEvent> Events, string? Gap)> OfGroupAsync(
+        IAdminClient admin, string name, AgeLookup findAges, long nowMs, CancellationToken cancellation)
     {
         // Looking for a coordinator would create the offsets topic in a cluster that has never had a group.
         var probe = new DescribeTopicsOptions { Timeout = Timeout };
         var offsetsTopic = await admin.DescribeTopicsAsync(["__consumer_offsets"], probe, cancellation).ConfigureAwait(false);
         if (offsetsTopic.Values.Single().Error?.Code == ErrorCode.UnknownTopicOrPartition)
         {
-            return [];
+            return ([], null);
         }
 
         var options = new DescribeGroupsOptions { Timeout = Timeout };
@@ -53,10 +60,11 @@ internal static class LagEvents
         var lookup = new LogBoundsLookup(admin, Timeout, cancellation);
         var assigned = group.Members.SelectMany(static member => member.Assignment);
         HashSet<TopicPartition> read = [.. commits.Keys, .. assigned];
+        string[] names = [.. read.Select(static id => id.Topic).Distinct()];
+        var topics = await admin.DescribeTopicsAsync(names, probe, cancellation).ConfigureAwait(false);
+        var leaders = TopicDescriptionCalls.LeadersOf(topics.Values.Where(static topic => topic.IsSuccess).Select(static topic => topic.Value));
         if (!group.IsSimple)
         {
-            string[] names = [.. read.Select(static id => id.Topic).Distinct()];
-            var topics = await admin.DescribeTopicsAsync(names, probe, cancellation).ConfigureAwait(false);
             read.UnionWith(
                 from topic in topics
                 where topic.Value.IsSuccess
@@ -66,13 +74,17 @@ internal static class LagEvents
 
         var logs = await lookup.ReadAsync(read).ConfigureAwait(false);
         var positions = await lookup.PositionsAsync(group, commits, logs, nowMs).ConfigureAwait(false);
+        bool hasStopped = group is { State: GroupState.Empty, IsSimple: false };
+        var places = positions.Select(one => GroupPlace.Of(name, one.Key, leaders.GetValueOrDefault(one.Key, -1), one.Value, hasStopped));
+        LagAges ages = await findAges([.. places.OfType<GroupPlace>()]).ConfigureAwait(false);
         int coordinator = group.Coordinator.Id;
-        return
+        List<HistoryEvent> events =
         [
             .. from position in positions
                where position.Value is not { Lag: 0, Reasons: LagReasons.None }
-               select EventOf(nowMs, coordinator, position.Key, Sentence(position.Value)),
+               select EventOf(nowMs, coordinator, position.Key, Sentence(position.Key, position.Value, ages.Find(name, position.Key))),
         ];
+        return (events, ages.Gap);
     }
 
     private static async Task<List<HistoryEvent>> OfTopicAsync(IAdminClient admin, HistoryQuery query, long nowMs, CancellationToken cancellation)
@@ -88,12 +100,16 @@ internal static class LagEvents
         return [.. held.Select(log => EventOf(nowMs, leaders[log.Key], log.Key, log.Value.Hold!))];
     }
 
-    private static string Sentence(GroupPosition position)
+    private static string Sentence(TopicPartition partition, GroupPosition position, UnreadRecord? oldest)
     {
         string lag = position.Lag is { } known ? $"{known}" : "unknown";
         string owner = position.Owner is { } client ? $"client {HistoryText.Printable(client)}" : "no member";
         string facts = $"the lag is {lag}, and {owner} has the partition";
-        return position.Explanation is { } reasons ? $"{facts}; {reasons}" : facts;
+        facts += position.Explanation is { } reasons ? $"; {reasons}" : "";
+        facts += oldest is null ? "" : $"; the oldest unread record is {oldest.Age} old";
+        return oldest is { IsStuck: true }
+            ? $"stuck at offset {oldest.Offset}: {facts}. To see that record, run: {LagAges.CommandFor(partition, oldest)}"
+            : facts;
     }
 
     private static HistoryEvent EventOf(long nowMs, int node, TopicPartition id, string text) =>
