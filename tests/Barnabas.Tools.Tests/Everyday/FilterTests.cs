@@ -18,14 +18,14 @@ public sealed class FilterTests : Workstation
         await producer.SendAsync(new("orders", 0, null, "a", """{"name":"Bob","total":200}"""));
         await producer.SendAsync(new("orders", 0, null, "c", "plain"));
 
-        Assert.Equal([0], await OffsetsAsync("--filter Jörg"));
-        Assert.Equal([0], await OffsetsAsync("--filter header.source=web"));
-        Assert.Equal([1, 2], await OffsetsAsync("--filter .total>100"));
-        Assert.Equal([2], await OffsetsAsync("--filter .total>100 --key a"));
-        Assert.Equal([2], await OffsetsAsync("--filter .total>100 --last 1"));
+        Assert.Equal("0", await OffsetsAsync("--filter Jörg"));
+        Assert.Equal("0", await OffsetsAsync("--filter header.source=web"));
+        Assert.Equal("1, 2", await OffsetsAsync("--filter .total>100"));
+        Assert.Equal("2", await OffsetsAsync("--filter .total>100 --key a"));
+        Assert.Equal("2", await OffsetsAsync("--filter .total>100 --last 1"));
         Assert.Contains("The first is offset 3 of orders-0", await NotesAsync("consume orders --until end --filter .total>100"));
         Assert.Contains("to compare a field, write .name=Ann", await NotesAsync("consume orders --until end --filter name=Ann"));
-        Assert.Contains("not understood at character 3", await ErrorAsync("consume orders --filter .a=~b"));
+        Assert.Contains("not understood at character 3", await ErrorAsync("consume orders --filter .a<>b"));
         Assert.Contains("cannot be used with --group", await ErrorAsync("consume orders --filter a --group billing"));
     }
 
@@ -64,7 +64,7 @@ public sealed class FilterTests : Workstation
         await LinesAsync($"produce orders {Registry}", """{"id":"alice"}""");
         await File.WriteAllTextAsync(Path.Combine(Home, "client"), $"schema.registry.url=http://127.0.0.1:{Ports.Next()}\nschema.registry.max.retries=0");
 
-        Assert.Equal([0], await OffsetsAsync($"--filter .id=alice {Registry}"));
+        Assert.Equal("0", await OffsetsAsync($"--filter .id=alice {Registry}"));
         Assert.Contains("registry is unavailable", await ErrorAsync("consume orders --until end --filter .id=alice --command-config ~/client"));
         Assert.Single(await LinesAsync("consume orders --until end --filter alice --raw --output json --command-config ~/client"));
     }
@@ -115,6 +115,6 @@ public sealed class FilterTests : Workstation
         Assert.Equal(2, (await LinesAsync("consume orders --latest --max-memory 1MiB")).Length);
     }
 
-    private async Task<int[]> OffsetsAsync(string flags) =>
-        Array.ConvertAll(await LinesAsync($"consume orders --until end --output json {flags}"), static line => (int)JsonNode.Parse(line)!["offset"]!);
+    private async Task<string> OffsetsAsync(string flags) =>
+        string.Join(", ", (await LinesAsync($"consume orders --until end --output json {flags}")).Select(static line => JsonNode.Parse(line)!["offset"]));
 }

@@ -282,7 +282,9 @@ public sealed class RoundTripTests : Workstation
                 valueSchema = isEdited ? new { subject = schema!["subject"], version = schema["version"] } : null,
                 headers = found["headers"],
                 partition = found["partition"],
-                checkSchemas = true,
+
+                // The check would stop a plain record that follows only encoded ones.
+                checkSchemas = false,
             });
         }
 

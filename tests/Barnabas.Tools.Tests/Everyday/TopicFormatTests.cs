@@ -154,7 +154,7 @@ public sealed class TopicFormatTests : Workstation
         await FillAsync(Convert.FromHexString(hex));
 
         Assert.Contains(warning, await NotesAsync("produce orders -p 0", "text"));
-        Assert.Equal([.. "text"u8], (await ReadAsync("orders"))[^1].Value);
+        Assert.Equal("text", Encoding.UTF8.GetString((await ReadAsync("orders"))[^1].Value!));
     }
 
     [Fact]
