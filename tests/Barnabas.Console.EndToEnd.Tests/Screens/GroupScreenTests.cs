@@ -73,15 +73,15 @@ public sealed class GroupScreenTests(ShopInBrowser shop)
     public async Task A_partition_that_stands_still_is_marked_and_leads_to_its_record()
     {
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        await shop.Site.FillAsync("invoices", 3, 600, number => Shop.Order(number) with { Timestamp = now - ((600 - number) * 9000) });
-        await shop.Site.CommitAsync("accounting", "invoices", 200, 41, 200);
+        await shop.Site.FillAsync("vouchers", 3, 600, number => Shop.Order(number) with { Timestamp = now - ((600 - number) * 9000) });
+        await shop.Site.CommitAsync("accounting", "vouchers", 200, 41, 200);
         await using var consumer = shop.Site.Cluster.CreateConsumer<string, string>(
             new ConsumerOptions { GroupId = "accounting", ClientId = "bookkeeper", EnableAutoCommit = false });
-        consumer.Subscribe(["invoices"]);
+        consumer.Subscribe(["vouchers"]);
         await Wait.UntilAsync(async () => (await consumer.PollAsync(TimeSpan.FromSeconds(1))).Count > 0);
 
         var tab = await shop.OpenAsync("group?group=accounting");
-        await tab.SeeAsync("invoices 1 bookkeeper 41 200 159 1.2 hours Stuck at 41");
+        await tab.SeeAsync("vouchers 1 bookkeeper 41 200 159 1.2 hours Stuck at 41");
         await tab.InspectAsync("group");
         await tab.OpenSectionAsync("Groups");
         await tab.SeeAsync("accounting Stable classic 1 159 1.2 hours Stuck");
