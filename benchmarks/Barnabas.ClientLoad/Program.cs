@@ -131,4 +131,17 @@ queue.SetAction(async (parsed, _) =>
     return worst <= QueueBytesLoad.MaxRatio ? 0 : 1;
 });
 root.Add(queue);
+
+var sick = new Option<int>("--sick") { Description = "The broker that is made sick after the warm-up.", Required = true };
+var sickness = new Command("sickness", "Measures a steady stream to brokers 1 to 3 while one of them is sick.")
+{
+    bootstrap, sick, created, busy, rate, seconds, warmUpSeconds,
+};
+sickness.SetAction(async (parsed, _) =>
+{
+    var load = new SicknessLoad(parsed.GetValue(bootstrap)!, parsed.GetValue(sick), parsed.GetValue(created), parsed.GetValue(busy), parsed.GetValue(rate));
+    Console.WriteLine(await load.RunAsync(parsed.GetValue(warmUpSeconds), parsed.GetValue(seconds)));
+    return 0;
+});
+root.Add(sickness);
 return await root.Parse(args).InvokeAsync();

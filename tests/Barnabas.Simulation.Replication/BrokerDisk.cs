@@ -6,6 +6,9 @@ namespace Barnabas.Simulation.Replication;
 /// <summary>What a broker finds when it starts again: the files of its logs, and its checkpoints.</summary>
 internal sealed class BrokerDisk(TimeProvider time)
 {
+    private long _slowUntilMs;
+    private int _slowWriteMs;
+
     public const string LogDirectory = "/logs";
 
     public TestDisk Files { get; } = new(new MemoryDisk(time));
@@ -39,4 +42,14 @@ internal sealed class BrokerDisk(TimeProvider time)
 
     /// <summary>Offsets of a partition that are written down from time to time.</summary>
     internal readonly record struct Checkpoint(long RecoveryPoint, long LogStart, long HighWatermark);
+
+    /// <summary>Makes a follower's appends and the reading of the metadata take a while.</summary>
+    public void BeSlow(int writeMs, long untilMs)
+    {
+        _slowWriteMs = writeMs;
+        _slowUntilMs = untilMs;
+    }
+
+    /// <summary>How long a write takes that begins now.</summary>
+    public long WriteMs(long nowMs) => Math.Clamp(_slowUntilMs - nowMs, 0, _slowWriteMs);
 }

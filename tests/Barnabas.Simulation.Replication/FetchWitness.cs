@@ -102,11 +102,16 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
         }
     }
 
-    /// <summary>A member of the ISR that had everything a moment ago is not removed.</summary>
+    /// <summary>A member of the ISR that had everything a moment ago is not removed, unless it is sick and enough others remain.</summary>
     public void OnProposal(Partition partition, IsrChange change)
     {
         foreach (var leaving in StateOf(partition)?.Leaving ?? [])
         {
+            if (broker.Sickness.Links.Find(leaving.BrokerId) is not null && change.Isr.Length >= cluster.Settings.MinAfterBypass)
+            {
+                continue;
+            }
+
             if (_caughtUpAt.TryGetValue((leaving.BrokerId, partition.Id.Partition, change.LeaderEpoch), out long at) && Now - at <= cluster.Settings.MaxLag
                 && at > _outsideIsrAt.GetValueOrDefault((leaving.BrokerId, partition.Id.Partition)))
             {

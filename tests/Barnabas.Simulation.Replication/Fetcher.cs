@@ -49,7 +49,7 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
         {
             _isAsking = true;
             var leader = Leader;
-            cluster.Network.Ask<FetchResponse>(broker, leader, "fetch", reply => leader.Requests.Serve(request, reply), Take, Timeout);
+            cluster.Network.Ask<FetchResponse>(broker, leader, "fetch", reply => leader.Requests.Serve(request, reply), TakeWhenWritten, Timeout);
         }
         else if (_plan.NextDueMs is { } due)
         {
@@ -61,6 +61,19 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
                     Continue();
                 }
             });
+        }
+    }
+
+    private void TakeWhenWritten(FetchResponse? response)
+    {
+        bool hasRecords = response?.Responses.Exists(static topic => topic.Partitions.Exists(static data => data.Records.Length > 0)) == true;
+        if (hasRecords && broker.Disk.WriteMs(cluster.Events.Now) is > 0 and long writeMs)
+        {
+            broker.In(writeMs, () => Take(response));
+        }
+        else
+        {
+            Take(response);
         }
     }
 

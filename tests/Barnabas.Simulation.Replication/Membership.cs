@@ -1,5 +1,6 @@
 using Barnabas.Broker.Membership;
 using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Sickness;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 
@@ -12,7 +13,7 @@ internal sealed class Membership(SimulatedBroker broker, SimulatedCluster cluste
 
     private readonly MembershipMachine _machine = new(new()
     {
-        HeartbeatInterval = TimeSpan.FromMilliseconds(cluster.Settings.SessionTimeout / 5),
+        HeartbeatInterval = TimeSpan.FromMilliseconds(cluster.Settings.HeartbeatInterval),
         JoinLimit = TimeSpan.MaxValue,
         LeaveLimit = TimeSpan.FromMilliseconds(cluster.Settings.SessionTimeout),
     });
@@ -91,14 +92,25 @@ internal sealed class Membership(SimulatedBroker broker, SimulatedCluster cluste
             WantFence = _machine.WantsFence,
             WantShutDown = _machine.State == MembershipState.Leaving,
             CordonedLogDirs = [],
+            UnknownTaggedFields = broker.Sickness.Vitals is { } vitals ? SicknessField.With(null, vitals) : null,
         };
         cluster.Network.Ask<BrokerHeartbeatResponse>(
             broker,
             cluster.Controller,
             "heartbeat",
             reply => reply(cluster.Controller.Decide((controller, context) => controller.Heartbeat(heartbeat, context))),
-            response => Continue(response is null ? _machine.OnSilence("silence", Now) : _machine.OnHeartbeat(response, Now, broker.Image.Cluster.Broker(broker.Id) is not null)),
+            Take,
             Timeout);
+    }
+
+    private void Take(BrokerHeartbeatResponse? response)
+    {
+        if (SicknessField.NewsIn(response?.UnknownTaggedFields) is { } news)
+        {
+            broker.Sickness.OnNews(news);
+        }
+
+        Continue(response is null ? _machine.OnSilence("silence", Now) : _machine.OnHeartbeat(response, Now, broker.Image.Cluster.Broker(broker.Id) is not null));
     }
 
     private void Continue(TimeSpan pause)

@@ -36,8 +36,8 @@ internal sealed class MetadataReader(SimulatedBroker broker, SimulatedCluster cl
         if (!_isPlanned && _next < cluster.Controller.Log.Count)
         {
             _isPlanned = true;
-            int most = cluster.Network.IsHealed ? 20 : cluster.Settings.MetadataDelay;
-            broker.In(1 + random.Next(2 * most), Read);
+            int most = cluster.Network.IsHealed || cluster.Network.IsCalm ? 20 : cluster.Settings.MetadataDelay;
+            broker.In(1 + random.Next(2 * most) + broker.Disk.WriteMs(cluster.Events.Now), Read);
         }
     }
 

@@ -58,4 +58,7 @@ internal enum Mistake
 
     /// <summary>Tombstones and markers expire by time alone, although a replica is away.</summary>
     ExpireWithoutReplicas,
+
+    /// <summary>A leader trusts a sick follower again after a few seconds, without a probation.</summary>
+    ForgetSickness,
 }

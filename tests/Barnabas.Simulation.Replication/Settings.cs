@@ -25,6 +25,15 @@ internal sealed record Settings
         SessionTimeout = 1500 + random.Next(3000);
         MaxLag = 500 + random.Next(4000);
         MaxWait = 50 + random.Next(450);
+        HeartbeatInterval = SessionTimeout / 5;
+        if (Has(Situations.SickBrokers))
+        {
+            // Otherwise Kafka's own timeouts would deal with a sick broker first.
+            SessionTimeout += 3000;
+            MaxLag += 2500;
+            MaxWait = Math.Max(MaxWait, 300);
+            FetchBytes = 2000;
+        }
     }
 
     /// <summary>Whether an <see cref="Operator"/> is at work.</summary>
@@ -70,11 +79,17 @@ internal sealed record Settings
     /// <summary><c>broker.session.timeout.ms</c></summary>
     public int SessionTimeout { get; }
 
+    /// <summary><c>broker.heartbeat.interval.ms</c></summary>
+    public int HeartbeatInterval { get; }
+
     /// <summary><c>replica.lag.time.max.ms</c></summary>
     public int MaxLag { get; }
 
     /// <summary><c>replica.fetch.wait.max.ms</c></summary>
     public int MaxWait { get; }
+
+    /// <summary>How many replicas have to remain in an ISR that a sick broker is taken out of.</summary>
+    public int MinAfterBypass => Math.Max(2, MinInSync);
 
     public bool TombstonesExpire => Has(Situations.Compaction) && Has(Situations.ExpiringTombstones);
 

@@ -30,6 +30,8 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
 
     public RequestHandlers Requests { get; private set; } = null!;
 
+    public SicknessWatch Sickness { get; private set; } = null!;
+
     public MetadataImage Image => _metadata.Image;
 
     /// <summary>The broker epoch that it sends in Fetch and AlterPartition.</summary>
@@ -77,11 +79,14 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
             gate.OnMetadataChange(change);
         });
         var proposals = new IsrReporter(this, _cluster);
+        var checks = new FollowerChecks();
+        Sickness = new(this, _cluster, _table, checks);
         _context = StandaloneReplication.Of(Id, clock, new OneThread(Post)) with
         {
             MaxLagMs = _cluster.Settings.MaxLag,
             ActiveEpochOf = ActiveEpochOf,
-            Checks = new(),
+            Checks = checks,
+            Sickness = new(Id, Sickness.Links, static _ => null),
             Propose = (partition, change) =>
             {
                 Requests.Witness.OnProposal(partition, change);
@@ -104,6 +109,11 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
         });
         In(CheckpointInterval, WriteCheckpoints);
         In(CheckpointInterval, CheckFollowers);
+        if (_cluster.Settings.Has(Situations.SickBrokers))
+        {
+            Sickness.Start();
+        }
+
         if (_cluster.Settings.Has(Situations.Compaction))
         {
             In(random.Next(CleanerBackoff), Compact);

@@ -32,7 +32,10 @@ internal sealed class SimulatedCluster
     {
         _random = new Random(seed);
         _situationRandom = new Random(new Random(seed).Next());
-        var drawn = (Situations)_situationRandom.Next((int)Situations.All + 1);
+        var drawn = (Situations)_situationRandom.Next((int)Situations.SickBrokers);
+
+        // Such a run takes twice as long.
+        drawn |= seed % 3 == 2 ? Situations.SickBrokers : Situations.None;
         Settings = new Settings(_random, hasMoves, situations ?? drawn);
         Mistake = mistake;
         Trace = new Trace(Events, log);
@@ -223,6 +226,13 @@ internal sealed class SimulatedCluster
             Producers.Add(new IdempotentProducer(FirstClient + (3 * i), i, acks: -1, this, new Random(_random.Next())));
             Producers.Add(new IdempotentProducer(FirstClient + (3 * i) + 1, i, acks: 1, this, new Random(_random.Next())));
             Consumers.Add(new(FirstClient + (3 * i) + 2, i, readsCommitted: false, this, new Random(_random.Next())));
+        }
+
+        if (Settings.Has(Situations.SickBrokers))
+        {
+            var sicknesses = new Sicknesses(this, NextSituationRandom());
+            sicknesses.RunSteady();
+            sicknesses.Begin();
         }
 
         _faults.Begin();

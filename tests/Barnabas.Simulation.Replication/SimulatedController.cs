@@ -33,6 +33,7 @@ internal sealed class SimulatedController : SimulatedProcess
                 MinInSyncReplicas = cluster.Settings.MinInSync,
                 BrokerSessionTimeoutMs = cluster.Settings.SessionTimeout,
                 UncleanLeaderElection = cluster.Mistake == Mistake.ElectAnyReplica,
+                BypassesSickBrokers = () => cluster.Settings.Has(Situations.SickBrokers),
             },
             new ControllerConfigValidator(BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1000" })),
             random);
@@ -132,8 +133,23 @@ internal sealed class SimulatedController : SimulatedProcess
         {
         }
 
+        ReviewSickness();
         Decide(static (controller, context) => controller.ElectLeadersWhenDue(context));
         In(TickInterval, Tick);
+    }
+
+    private void ReviewSickness()
+    {
+        var before = Image.Topics.Find(SimulatedCluster.Topic)?.Partitions ?? [];
+        Decide(static (controller, context) => controller.Sickness.Review(controller.Image, context));
+        foreach (var (index, old) in before.Index())
+        {
+            var isr = Image.Topics.Partition(SimulatedCluster.Topic, index)!.Isr;
+            if (isr.Length < Math.Min(old.Isr.Length, _cluster.Settings.MinAfterBypass))
+            {
+                throw new InvariantException($"the controller leaves only {string.Join(',', isr)} in the ISR of partition {index}");
+            }
+        }
     }
 
     private void Commit(IReadOnlyList<VersionedRecord> decided)

@@ -8,6 +8,9 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
     /// <summary>No more loss, doubling or cut links.</summary>
     public bool IsHealed { get; private set; }
 
+    /// <summary>No loss or doubling for now, and short delays.</summary>
+    public bool IsCalm { get; set; }
+
     public void Cut(int from, int to) => _cut.Add((from, to));
 
     public bool IsCut(SimulatedProcess from, SimulatedProcess to) => from.IsUnreachable || to.IsUnreachable || _cut.Contains((from.Id, to.Id));
@@ -41,7 +44,7 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
                 answered(response);
             }
         });
-        int copies = !IsHealed && random.NextDouble() < settings.Doubling ? 2 : 1;
+        int copies = !IsHealed && !IsCalm && random.NextDouble() < settings.Doubling ? 2 : 1;
         for (int copy = 0; copy < copies; copy++)
         {
             Deliver(from, to, () =>
@@ -68,9 +71,9 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
     private void Deliver(SimulatedProcess from, SimulatedProcess to, Action arrival)
     {
         events.RequireOwnThread();
-        bool isLost = !IsHealed && random.NextDouble() < settings.Loss;
+        bool isLost = !IsHealed && !IsCalm && random.NextDouble() < settings.Loss;
         // Most messages take about the average, and a few take many times as long.
-        long delay = (long)(-Math.Log(1 - random.NextDouble()) * settings.MeanDelay);
+        long delay = (long)(-Math.Log(1 - random.NextDouble()) * (IsCalm ? 1 : settings.MeanDelay)) + from.DistanceMs + to.DistanceMs;
         if (!isLost && !IsCut(from, to))
         {
             events.In(delay, arrival);

@@ -15,6 +15,9 @@ internal abstract class SimulatedProcess(int id, EventQueue events)
     /// <summary>Whether it is cut off from everybody, even from clients, whatever happens to the links of its id.</summary>
     public bool IsUnreachable { get; set; }
 
+    /// <summary>Added to the delay of each message from or to this process.</summary>
+    public int DistanceMs { get; set; }
+
     /// <summary>How often the process was started. What an earlier one has planned does not happen any more.</summary>
     public int Life { get; private set; }
 

@@ -1,6 +1,6 @@
 namespace Barnabas.Simulation.Replication;
 
-/// <summary>What a run may have on top of the usual <see cref="Faults"/>. Each seed draws about half of these, unless <c>--situations</c> names them.</summary>
+/// <summary>What a run may have on top of the usual <see cref="Faults"/>. Each seed draws about half of these, and every third has sick brokers, unless <c>--situations</c> names them.</summary>
 [Flags]
 internal enum Situations
 {
@@ -30,5 +30,8 @@ internal enum Situations
     /// <summary>With <see cref="Compaction"/>, keys are deleted, and tombstones and markers expire after a second.</summary>
     ExpiringTombstones = 128,
 
-    All = IdleLeaders | ReplacedProcesses | Transactions | Compaction | FullDisks | TornWrites | FetchMinimums | ExpiringTombstones,
+    /// <summary>Brokers are slow or stalled, and the cluster bypasses them: see <see cref="Sicknesses"/>.</summary>
+    SickBrokers = 256,
+
+    All = IdleLeaders | ReplacedProcesses | Transactions | Compaction | FullDisks | TornWrites | FetchMinimums | ExpiringTombstones | SickBrokers,
 }

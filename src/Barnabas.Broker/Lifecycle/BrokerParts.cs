@@ -35,6 +35,7 @@ using Barnabas.Broker.Schemas;
 using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing;
 using Barnabas.Broker.Sharing.DeadLetters;
+using Barnabas.Broker.Sickness;
 using Barnabas.Broker.Status;
 using Barnabas.Broker.Telemetry;
 using Barnabas.Broker.Tiering;
@@ -127,6 +128,11 @@ internal sealed class BrokerParts
         }
 
         parts.Add(new MembershipPart(node, metadata, following, storage, replication, _clients));
+        if (isBroker)
+        {
+            parts.Add(new SicknessPart(node, metadata, replication, _clients, context.Watch));
+        }
+
         ModeChecks checks = isKRaft ? ChecksOfKRaft(setup, storage, metadata, replication) : ModeChecks.None;
         parts.Add(new MaintenancePart(node, checks, storage, metadata, replication));
         TieringPart? tiering = null;

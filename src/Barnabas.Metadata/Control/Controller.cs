@@ -41,9 +41,10 @@ public sealed class Controller
     {
         var assignment = new ReplicaAssignment(options.MaxReplicationFactor, random);
         var survey = new LogSurvey();
-        var rules = new PartitionRules(options, survey, _epochs);
-        var leadership = new PartitionLeadership(options, rules);
         _sessions = new BrokerSessions(options.BrokerSessionTimeoutMs);
+        var sick = new SickBrokers(_sessions);
+        var rules = new PartitionRules(options, survey, _epochs) { IsSick = sick.IsSick };
+        var leadership = new PartitionLeadership(options, rules);
         _configs = new ConfigControl(validator);
         _topics = new TopicControl(options, _configs, validator, assignment, random);
         _deletion = new TopicDeletion(options);
@@ -57,6 +58,7 @@ public sealed class Controller
         _heartbeats = new HeartbeatControl(options, _sessions, leadership);
         _acls = new AclControl(random);
         Recovery = new RecoveryControl(options, rules, survey);
+        Sickness = new SicknessControl(options, sick, rules);
         Repairs = new LeaderRepair(rules);
         Migration = new MigrationControl(options, Repairs);
         Options = options;
@@ -68,6 +70,8 @@ public sealed class Controller
     public MetadataImage Image => _replay.Image;
 
     internal RecoveryControl Recovery { get; }
+
+    internal SicknessControl Sickness { get; }
 
     internal LeaderRepair Repairs { get; }
 
@@ -102,6 +106,7 @@ public sealed class Controller
         _elections.Restart(context.MonotonicMs);
         _epochs.OnStart(context.NowMs);
         Recovery.Restart();
+        Sickness.Restart();
         _sessions.Clear();
         foreach (BrokerRegistration broker in Image.Cluster.Brokers.Values.Where(static broker => !broker.Fenced))
         {
@@ -194,7 +199,9 @@ public sealed class Controller
         List<LogReport>? reports = SurveyField.ReportsIn(request.UnknownTaggedFields);
         Recovery.Survey.Receive(Image, request.BrokerId, reports);
         var result = _heartbeats.Heartbeat(Image, request, context);
-        return reports is null ? result : Recovery.AfterHeartbeat(Image, request.BrokerId, result, context.MonotonicMs);
+        result = reports is null ? result : Recovery.AfterHeartbeat(Image, request.BrokerId, result, context.MonotonicMs);
+        Sickness.OnHeartbeat(Image, request, result.Reply, context);
+        return result;
     }
 
     /// <summary>Call this periodically. The reply says whether a broker was fenced; if so, call again.</summary>
@@ -238,7 +245,11 @@ public sealed class Controller
     /// Called after <see cref="Activate"/>. If the previous active controller is also a broker, it has probably been silent for the whole election, which
     /// counts towards its session.
     /// </summary>
-    internal void Succeed(int predecessor) => _sessions.Shorten(predecessor);
+    internal void Succeed(int predecessor)
+    {
+        _sessions.Shorten(predecessor);
+        Sickness.Expect(Image.Cluster.Broker(predecessor));
+    }
 
     /// <summary>The decisions whose records are all below an offset have been answered.</summary>
     internal void OnCommitted(long offset, long nowMs) => _sessions.Release(offset, nowMs);

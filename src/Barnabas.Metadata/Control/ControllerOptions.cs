@@ -54,6 +54,12 @@ public sealed record ControllerOptions
     /// <summary>delegation.token.expiry.check.interval.ms</summary>
     internal long TokenExpiryCheckIntervalMs { get; init; } = 3_600_000;
 
+    /// <summary>broker.heartbeat.interval.ms of this node.</summary>
+    internal int HeartbeatIntervalMs { get; init; } = 500;
+
+    /// <summary>The current value of barnabas.sick.brokers.bypass.enable.</summary>
+    internal Func<bool> BypassesSickBrokers { get; init; } = static () => false;
+
     /// <summary>The incarnation id of the broker in this process. Its registration is alive for as long as this controller is.</summary>
     internal Guid? LocalIncarnation { get; init; }
 

@@ -4,7 +4,7 @@ namespace Barnabas.Metadata.Status;
 internal sealed class PartitionDiagnosis
 {
     private static readonly ProblemKind[] OfReplicas =
-        [ProblemKind.DiskFailed, ProblemKind.DiskFull, ProblemKind.DiskStalled, ProblemKind.ReplicaDamaged];
+        [ProblemKind.DiskFailed, ProblemKind.DiskFull, ProblemKind.DiskStalled, ProblemKind.ReplicaDamaged, ProblemKind.BrokerSick];
 
     private readonly ClusterFacts _facts;
     private readonly ILookup<(int Broker, PartitionName Id), string> _causes;

@@ -46,11 +46,14 @@ internal sealed record Problem(string Code, bool IsCritical, string Text, string
         }
     }
 
+    /// <summary>Tells problems of one kind apart. Each broker has its own figures for a sick one.</summary>
+    private string Identity => Is(ProblemKind.BrokerSick) ? string.Join(',', Nodes) : Text;
+
     /// <summary>Makes one entry of a problem that was reported several times, and sorts the worst first.</summary>
     public static List<Problem> Merge(IEnumerable<Problem> problems) =>
     [
         .. from problem in problems
-           group problem by (problem.Code, problem.Text) into alike
+           group problem by (problem.Code, problem.Identity) into alike
            let first = alike.First()
            orderby !first.IsCritical, ProblemKind.RankOf(first.Code)
            select first with

@@ -17,6 +17,7 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind LogsUnverified = Warning("logs-unverified");
     public static readonly ProblemKind BrokerDown = Warning("broker-down");
     public static readonly ProblemKind NodeUnreachable = Warning("node-unreachable");
+    public static readonly ProblemKind BrokerSick = Warning("broker-sick");
     public static readonly ProblemKind VoterLagging = Warning("voter-lagging");
     public static readonly ProblemKind VotersMissing = Warning("voters-missing");
     public static readonly ProblemKind ReplicaDamaged = Warning("replica-damaged");

@@ -26,4 +26,5 @@ internal static class ExtensionTags
     /// <summary>Ignored. Offset commit records of 0.6.0 may have this field, so the number must get no other meaning.</summary>
     public const int DisplacedOffset = 0xBA59;
     public const int DeletedBelow = 0xBA5A;
+    public const int Sickness = 0xBA5B;
 }

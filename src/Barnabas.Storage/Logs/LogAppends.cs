@@ -120,7 +120,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             ErrorCode error = ErrorCode.None;
             isReset = BatchFrame.TryParse(batches.Span, out BatchFrame first) && first.LeaderEpoch >= 0 && truncation.DropDeletedRecords(out error);
             result = error == ErrorCode.None
-                ? _follower.Append(batches[..validBytes])
+                ? AppendCopied(batches[..validBytes])
                 : AppendResult.Failed(error, $"The deleted records of {state.TopicPartition} could not be removed from the disk.");
         }
 
@@ -150,6 +150,19 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         }
 
         return false;
+    }
+
+    private AppendResult AppendCopied(ReadOnlyMemory<byte> batches)
+    {
+        long began = Activity.CopyPace.Begin();
+        try
+        {
+            return _follower.Append(batches);
+        }
+        finally
+        {
+            Activity.CopyPace.End(began);
+        }
     }
 
     private bool TryAppend(Memory<byte> batches, int leaderEpoch, AppendOrigin origin, bool mayWait, long? expectedEnd, out AppendResult result)

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Segments;
 
@@ -14,6 +15,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     private const long Nothing = -1;
 
     private readonly SyncThreads _threads = state.Home?.Threads ?? state.Context.NewSyncThreads(state.Context);
+    private readonly WritePace _pace = state.Context.Watch.Of(state.Directory).FlushPace;
     private readonly Lock _sharing = new();
     private Task<ErrorCode>? _shared;
     private long _lastFlush = state.Context.Uptime;
@@ -150,7 +152,15 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
                         _shared = null;
                     }
 
-                    return FlushUpTo(state.LogEndOffset);
+                    long began = _pace.Begin();
+                    try
+                    {
+                        return FlushUpTo(state.LogEndOffset);
+                    }
+                    finally
+                    {
+                        _pace.End(began);
+                    }
                 }
             });
             return _threads.Flushes.Share(_shared);

@@ -23,7 +23,8 @@ public sealed record KafkaClusterOptions
     /// <c>transaction.state.log.num.partitions</c> 4, <c>group.initial.rebalance.delay.ms</c> 0), and that records are kept however old a test makes
     /// them (<c>log.retention.ms</c> -1, which a topic's <c>retention.ms</c> overrides). An empty value restores Kafka's default for one of these
     /// keys. With several brokers, new and internal topics have up to three replicas (<c>default.replication.factor</c>), and from three brokers on
-    /// <c>min.insync.replicas</c> is 2. The state of share groups is kept like the offsets, and their members are assigned partitions without a delay
+    /// <c>min.insync.replicas</c> is 2. A slow broker stays in its ISRs (<c>barnabas.sick.brokers.bypass.enable</c> false), because tests
+    /// share overloaded machines. The state of share groups is kept like the offsets, and their members are assigned partitions without a delay
     /// (<c>group.share.assignment.interval.ms</c> 0).
     /// </summary>
     public IReadOnlyDictionary<string, string> Configuration { get; init; } = ImmutableDictionary<string, string>.Empty;

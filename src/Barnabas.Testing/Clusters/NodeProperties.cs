@@ -40,6 +40,7 @@ internal static class NodeProperties
             ["group.initial.rebalance.delay.ms"] = "0",
             ["group.share.assignment.interval.ms"] = "0",
             ["log.retention.ms"] = "-1",
+            ["barnabas.sick.brokers.bypass.enable"] = "false",
         };
         if (options.Brokers > 1)
         {

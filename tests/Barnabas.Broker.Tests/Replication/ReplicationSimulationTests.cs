@@ -73,6 +73,7 @@ public sealed class ReplicationSimulationTests
         {
             Mistake.ReopenTransactions => Situations.IdleLeaders | Situations.Transactions,
             Mistake.ExpireWithoutReplicas => Situations.Compaction | Situations.ExpiringTombstones | Situations.Transactions,
+            Mistake.ForgetSickness => Situations.SickBrokers,
             _ => null,
         };
         var failures = Enumerable.Range(1, SeedsToNotice).Select(seed => InvariantWatch.Tolerate(
@@ -87,6 +88,7 @@ public sealed class ReplicationSimulationTests
             Mistake.MissWakeUp => "has records from",
             Mistake.KeepStaleFollower => "has been silent for",
             Mistake.ExpireWithoutReplicas => "but not its tombstone or marker",
+            Mistake.ForgetSickness => "still changes",
             _ => "FAILED",
         };
         Assert.Contains(failures, failure => failure?.Contains(finding, StringComparison.Ordinal) == true);

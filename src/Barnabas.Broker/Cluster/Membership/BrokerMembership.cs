@@ -4,6 +4,7 @@ using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Metadata.Control.Recovery;
+using Barnabas.Metadata.Sickness;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Threading;
@@ -83,6 +84,11 @@ internal sealed partial class BrokerMembership : IDisposable
 
     /// <summary>Null if this broker reports no logs.</summary>
     public SurveyMailbox? Survey { get; init; }
+
+    /// <summary>Returns null while this broker is not to be judged.</summary>
+    public Func<Vitals?> Vitals { get; init; } = static () => null;
+
+    public Action<SicknessNews> OnSicknessNews { get; init; } = static _ => { };
 
     /// <summary>The epoch of the latest registration; -1 before the first.</summary>
     public long BrokerEpoch => Volatile.Read(ref _brokerEpoch);
@@ -212,9 +218,19 @@ internal sealed partial class BrokerMembership : IDisposable
                 CordonedLogDirs = [.. CordonedDirectories()],
                 UnknownTaggedFields = Survey?.Take() is { } reports ? SurveyField.Of(reports) : null,
             };
+            if (Vitals() is { } vitals)
+            {
+                heartbeat.UnknownTaggedFields = SicknessField.With(heartbeat.UnknownTaggedFields, vitals);
+            }
+
             var answer = await _tasks.UntilStopping(_controller.HeartbeatAsync(heartbeat)).ConfigureAwait(false);
             Interlocked.Add(ref _heartbeats, answer.ErrorCode == ErrorCode.None ? 1 : 0);
             Survey?.Ask(SurveyField.QuestionsIn(answer.UnknownTaggedFields));
+            if (SicknessField.NewsIn(answer.UnknownTaggedFields) is { } news)
+            {
+                OnSicknessNews(news);
+            }
+
             TimeSpan backoff = _machine.OnHeartbeat(answer, Now, IsIdRegistered());
 
             // Only right after an accepted heartbeat, which shows that no other process has taken the id.

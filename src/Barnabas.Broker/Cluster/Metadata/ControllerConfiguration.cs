@@ -25,6 +25,7 @@ internal static class ControllerConfiguration
         AutoLeaderRebalance = configuration.AutoLeaderRebalanceEnable,
         LeaderImbalanceCheckIntervalMs = configuration.LeaderImbalanceCheckIntervalMs,
         BrokerSessionTimeoutMs = configuration.BrokerSessionTimeoutMs,
+        HeartbeatIntervalMs = configuration.EffectiveHeartbeatIntervalMs,
         TokenExpiryCheckIntervalMs = configuration.TokenExpiryCheckIntervalMs,
         Inform = text => ControllerLog.Election(logger, LogLevel.Information, text),
         Warn = text => ControllerLog.Election(logger, LogLevel.Warning, text),

@@ -27,6 +27,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     private readonly IQuorum _quorum;
     private readonly Controller _controller;
     private readonly MetadataFollower _metadata;
+    private readonly Resignation _resignation;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Completion _started;
@@ -52,6 +53,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         _completion = new(options.Threads);
         _quorum = quorum;
         _controller = controller;
+        _resignation = new Resignation(controller.Options.NodeId, controller.Options.IsCombined);
         _time = time;
         _logger = logger;
         _metadata = new MetadataFollower(options, quorum, Post, time, logger) { EndBeforeStart = quorum.NextOffset };
@@ -168,6 +170,8 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         _term = leader.IsLeader(_controller.Options.NodeId) ? new ControllerTerm(_quorum, _controller, _metadata, _time, _logger) : null;
         if (_term is { } term)
         {
+            _resignation.BeginTerm();
+
             // A listener may not append, but the loop may as soon as the quorum is done.
             Post(() => Activate(term));
         }
@@ -227,12 +231,19 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
 
     private void DoWaiting()
     {
+        long end = _quorum.NextOffset;
         for (int i = 0; i < MaxDecisionsPerFlush && _work.Reader.TryRead(out Work work); i++)
         {
             Do(work);
         }
 
+        long beganMs = _time.MonotonicMs;
         _quorum.Flush();
+        if (_term is { IsActive: true } && _quorum.NextOffset > end)
+        {
+            _resignation.OnFlushed(_time.MonotonicMs - beganMs);
+        }
+
         _term?.Complete(_committedOffset);
         _metadata.SnapshotIfDue();
     }
@@ -342,11 +353,24 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         // If a slow disk has held up the loop, heartbeats that arrived meanwhile may still be queued. The next tick comes after them.
         if (_time.GetElapsedTime(due).TotalMilliseconds < _options.TickIntervalMs)
         {
+            // Before the review, so that the elections of the last one are committed.
+            ResignIfSick();
             DecideWhileTrue(static (controller, context) => controller.FenceStaleBroker(context));
+            DecideWhileTrue(static (controller, context) => controller.Sickness.Review(controller.Image, context));
             DecideWhileTrue(static (controller, context) => controller.ElectLeadersWhenDue(context));
             DecideWhileTrue(static (controller, context) => controller.RemoveExpiredTokensWhenDue(context));
             DecideWhileTrue(static (controller, _) => controller.Migration.FinalizeWhenDue(controller.Image));
             TickAtEndOfSession();
+        }
+    }
+
+    private void ResignIfSick()
+    {
+        if (_term is { IsActive: true } && _options.Resign is { } resign && _controller.Options.BypassesSickBrokers()
+            && _resignation.TakeReason([.. _controller.Sickness.Sick], Quorum, _time.MonotonicMs, _time.GetUtcNow().ToUnixTimeMilliseconds()) is { } reason)
+        {
+            ControllerLog.Election(_logger, LogLevel.Warning, $"Node {_controller.Options.NodeId} resigns as the active controller: {reason}");
+            resign();
         }
     }
 

@@ -28,6 +28,9 @@ public sealed record ControllerLoopOptions
     /// <summary>If this returns a message for the committed metadata, the node fails with it instead of becoming active.</summary>
     internal Func<MetadataImage, string?>? WhyNotActive { get; init; }
 
+    /// <summary>Hands the quorum's leadership to another voter, without waiting.</summary>
+    internal Action? Resign { get; init; }
+
     /// <summary>Runs the loop.</summary>
     internal Threads Threads { get; init; } = Threads.System;
 }

@@ -28,6 +28,7 @@ internal sealed class MetadataPart : BackgroundPart, IMetadataPublisher
         Image = () => source.Image;
         Own = new(node.Id, incarnation, node.Fail);
         Hosting = new(Own, waits: node.Configuration.IsBroker);
+        Successors = new KnownSuccessors(node.Id);
         Arrivals = new BrokerArrivals(node.Time);
         storage.DirectoryLost += source.ReportLostDirectory;
     }
@@ -41,6 +42,8 @@ internal sealed class MetadataPart : BackgroundPart, IMetadataPublisher
 
     public BrokerArrivals Arrivals { get; }
 
+    public KnownSuccessors Successors { get; }
+
     /// <summary>For the subscribers that act on the replicas of this broker.</summary>
     public RegistrationGate Hosting { get; }
 
@@ -50,7 +53,7 @@ internal sealed class MetadataPart : BackgroundPart, IMetadataPublisher
     public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_metrics.OnChange), Arrivals, Hosting.Before(this)];
 
     /// <summary>The metadata that clients are sent, which must name the new leaders even if this broker cannot apply it.</summary>
-    public MetadataImage ImageForClients() => Source.Stall is { IsStuck: true } ? Source.Committed : Source.Image;
+    public MetadataImage ImageForClients() => Successors.Correct(Source.Stall is { IsStuck: true } ? Source.Committed : Source.Image);
 
     /// <summary>A single broker is elected after a kill anyway.</summary>
     public void OnMetadataChange(MetadataChange change)

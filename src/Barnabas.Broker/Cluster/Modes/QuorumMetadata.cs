@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
@@ -17,6 +18,7 @@ using Barnabas.Broker.ZooKeeperMode;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Sickness;
 using Barnabas.Protocol.Messages;
 using Barnabas.Raft;
 using Barnabas.Raft.Consensus;
@@ -71,7 +73,12 @@ internal sealed class QuorumMetadata : INodeMetadata
         };
         _member = new(options, current, links, node, log, action => Loop!.Post(action), new Random(random.Next()));
         var controller = new Controller(
-            ControllerConfiguration.Of(configuration, identity, logs, _logger) with { QuorumNodeIds = voters, LocalIncarnation = incarnation },
+            ControllerConfiguration.Of(configuration, identity, logs, _logger) with
+            {
+                QuorumNodeIds = voters,
+                LocalIncarnation = incarnation,
+                BypassesSickBrokers = () => current.Value.Get(ReplicationConfigs.BypassSickBrokers),
+            },
             new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },
             random);
         _registration = Registration.OfController(configuration, identity, random);
@@ -82,6 +89,7 @@ internal sealed class QuorumMetadata : INodeMetadata
                 Bootstrap = bootstrap,
                 WhyNotActive = image => (image.IsEmpty ? node.BootstrapRefusal : null) ?? OpenControllerPorts.WhyRefused(configuration, image),
                 Registration = _registration,
+                Resign = () => tasks.Start("resigning as the active controller", _member.Quorum.ResignAsync),
                 MaxBytesBetweenSnapshots = configuration.MetadataLogMaxRecordBytesBetweenSnapshots,
                 MaxSnapshotIntervalMs = configuration.MetadataLogMaxSnapshotIntervalMs,
             },
@@ -142,6 +150,12 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     /// <summary>Called on the metadata loop, before the broker registers, if the settings leave open whether this is a single node and it turns out to be one.</summary>
     public Action? OnSingleNode { get; init; }
+
+    /// <summary>Returns the vitals for the next heartbeat. Set before the node joins.</summary>
+    public Func<Vitals?> Vitals { private get; set; } = static () => null;
+
+    /// <summary>Takes the controller's response to the vitals. Set before the node joins.</summary>
+    public Action<SicknessNews> OnSicknessNews { private get; set; } = static _ => { };
 
     /// <summary>A broker's image keeps in step with its replicas.</summary>
     public MetadataImage Image => _options.Configuration.IsBroker ? _applying.Image : Loop.Image;
@@ -254,6 +268,8 @@ internal sealed class QuorumMetadata : INodeMetadata
                 LacksDirectories = () => Applied.Image is { Features.MetadataVersion.SupportsDirectoryAssignment: true } image
                     && image.Cluster.Broker(broker.BrokerId) is { Directories.IsEmpty: true },
                 Survey = Survey,
+                Vitals = Vitals,
+                OnSicknessNews = OnSicknessNews,
                 IsStuck = () => Stall.WantsFence,
                 IsOnlyController = () => _member.IsOnlyVoter,
                 LostDirectories = () => DirectoryIds(static directory => !directory.IsOnline),

@@ -25,6 +25,8 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     /// <summary>The last fetch, which the follower's session repeats for as long as it is at the end of the log.</summary>
     private IStandingFetch? _standing;
 
+    private CopyDelay _delay;
+
     public int BrokerId { get; } = brokerId;
 
     /// <summary>The follower's last fetch offset: it has everything below. Unknown before its first fetch in this leader epoch.</summary>
@@ -40,6 +42,11 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
 
     /// <summary>Whether its broker or the controller has withdrawn the replica, so that it cannot join the ISR.</summary>
     public bool IsWithdrawn { get; set; }
+
+    /// <summary>Whether a reassignment is adding the replica.</summary>
+    public bool IsAdding { get; set; }
+
+    public ref CopyDelay Delay => ref _delay;
 
     /// <summary>When the follower last had everything that the leader had at that time.</summary>
     public long CaughtUpMs => Math.Max(_caughtUpMs, RepeatedAtMs);
@@ -75,6 +82,7 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     public void OnLeft()
     {
         (End, _caughtUpMs, _lastFetchMs) = (Unknown, Never, Never);
+        _delay = default;
         Stand(null);
     }
 

@@ -14,6 +14,9 @@ internal sealed class FollowerChecks
 
     public void Add(Partition partition) => _unsettled.Enqueue(partition);
 
+    /// <summary>The partitions that have had traffic since their last check, or still lack a replica.</summary>
+    public Partition[] Unsettled() => _unsettled.IsEmpty ? [] : [.. _unsettled];
+
     /// <summary>Checks each partition once. Those that need another check add themselves again.</summary>
     public void Run(Action<Partition, Exception> onFailure)
     {

@@ -11,6 +11,12 @@ internal static class IsrHistory
     {
         foreach (var follower in leader.Leaving)
         {
+            if (leader.Sickness?.Links.Find(follower.BrokerId) is { IsRecovering: false } sick)
+            {
+                history.Add(id, $"asks to shrink the ISR because follower {sick.Id} is sick: {sick.Evidence}", $"follower {sick.Id}");
+                continue;
+            }
+
             string error = follower.End == Follower.Unknown ? "has not fetched from this leader"
                 : follower.CaughtUpMs == Follower.Never ? "has never caught up with this leader"
                 : $"is {(nowMs - follower.CaughtUpMs) / 1000} s behind, at offset {follower.End} of {leader.End}";

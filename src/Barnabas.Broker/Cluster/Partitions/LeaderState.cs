@@ -45,6 +45,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <inheritdoc cref="ReplicationContext.ReassignmentsEndInSteps"/>
     public bool ReassignmentsEndInSteps { get; init; }
 
+    /// <summary>Null if the leader waits for every follower until <c>replica.lag.time.max.ms</c> has passed.</summary>
+    public SickFollowers? Sickness { get; init; }
+
     public bool HasEnoughInSync => _isr.Length >= MinInSync;
 
     public IEnumerable<int> Followers => _followers.Select(static follower => follower.BrokerId);
@@ -108,6 +111,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         foreach (var follower in _followers)
         {
             follower.IsAssigned = partition.Replicas.Contains(follower.BrokerId);
+            follower.IsAdding = partition.AddingReplicas.Contains(follower.BrokerId);
             follower.IsWithdrawn = !follower.IsAssigned
                 || _dismissed.Contains(follower.BrokerId)
                 || partition.DirectoryOf(follower.BrokerId) == KafkaUuid.LostDirectory;
@@ -117,6 +121,18 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     }
 
     public void OnAppended(long end) => End = Math.Max(End, end);
+
+    /// <summary>Begins to time the followers that have had everything so far.</summary>
+    public void TimeFollowers(long nowMs)
+    {
+        foreach (var follower in _followers)
+        {
+            follower.Delay.Update(follower.End, End, nowMs);
+        }
+    }
+
+    /// <inheritdoc cref="SickFollowers.Sample"/>
+    public void SampleFollowers(long nowMs) => Sickness?.Sample(this, _followers, nowMs);
 
     /// <summary>Returns false if the fetch comes from a broker that has no replica, or from an earlier incarnation of one.</summary>
     public bool OnFetch(FollowerFetch fetch, long leaderEnd, long nowMs)
@@ -128,6 +144,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         }
 
         follower.OnFetch(fetch, leaderEnd, nowMs);
+        follower.Delay.Update(follower.End, End, nowMs);
         return true;
     }
 
@@ -194,8 +211,8 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     }
 
     /// <summary>
-    /// Proposes to add the followers that have everything committed, or to remove those that have been behind for too long. Returns null if there is nothing to
-    /// change, or if an earlier proposal is still pending. <paramref name="activeEpochOf"/> returns a broker's epoch, or null if the broker is fenced, shutting
+    /// Proposes to add the followers that have everything committed, or to remove those that are sick or have been behind for too long. Returns null if there is
+    /// nothing to change, or if an earlier proposal is still pending. <paramref name="activeEpochOf"/> returns a broker's epoch, or null if the broker is fenced, shutting
     /// down or unknown, and so may not join. <paramref name="selfEpoch"/> is this broker's epoch. <paramref name="mayShrink"/> is set only for the periodic check,
     /// as in Kafka: a follower joins at the high watermark, and needs a moment to reach the end of the log.
     /// </summary>
@@ -300,6 +317,14 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             }
         }
 
+        foreach (var follower in _followers)
+        {
+            if (Sickness?.HoldsUp(this, follower, next) == true)
+            {
+                next = next.Remove(follower.BrokerId);
+            }
+        }
+
         // A controller may not notice that a reassignment is complete until it gets a proposal, for example after an
         // unclean election. The old replicas cannot cause one by joining, so the check proposes the ISR as it is.
         return next.Length < _isr.Length || (mayShrink && _awaitsRemoval) ? next : null;
@@ -356,8 +381,9 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     }
 
     /// <summary>A broker that has registered again since its last fetch may have lost records.</summary>
-    private static bool IsEligible(Follower follower, Func<int, long?> activeEpochOf) =>
-        !follower.IsWithdrawn && activeEpochOf(follower.BrokerId) is { } epoch && (follower.BrokerEpoch == Follower.Unknown || follower.BrokerEpoch == epoch);
+    private bool IsEligible(Follower follower, Func<int, long?> activeEpochOf) =>
+        !follower.IsWithdrawn && activeEpochOf(follower.BrokerId) is { } epoch && (follower.BrokerEpoch == Follower.Unknown || follower.BrokerEpoch == epoch)
+        && Sickness?.IsOnProbation(this, follower) != true;
 
     private ImmutableArray<(int, long)> WithEpochs(ImmutableArray<int> members, long selfEpoch) =>
         [.. members.Select(member => (member, member == brokerId ? selfEpoch : Find(member)?.BrokerEpoch ?? Follower.Unknown))];

@@ -39,7 +39,13 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Where the log ended when this leader epoch began. Guarded by the lock.</summary>
     private long _inheritedEnd;
 
+    /// <summary>The latest leader epoch in which another broker is known to lead.</summary>
+    private volatile int _successorEpoch = -1;
+
     public PartitionRole Role => _role;
+
+    /// <summary>Whether another broker leads by now, although the metadata publisher has yet to say so.</summary>
+    public bool IsDeposed => _role is { IsLeader: true } role && role.LeaderEpoch < _successorEpoch;
 
     public long HighWatermark => Volatile.Read(ref _highWatermark);
 
@@ -85,6 +91,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
                 {
                     BrokerEpochsMayFall = context.BrokerEpochsMayFall,
                     ReassignmentsEndInSteps = context.ReassignmentsEndInSteps,
+                    Sickness = context.Sickness,
                 };
                 _leading.OnAppended(Durability.EndOf(partition));
                 _inheritedEnd = log.LogEndOffset;
@@ -113,6 +120,19 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         End(waits, outcome);
     }
 
+    /// <summary>Ends the waits of a leader that has a successor. Needs no disk, unlike a new role.</summary>
+    public void Depose(int successorEpoch)
+    {
+        List<ReplicationWait>? waits;
+        lock (_gate)
+        {
+            _successorEpoch = Math.Max(_successorEpoch, successorEpoch);
+            waits = IsDeposed ? TakeAllWaits() : null;
+        }
+
+        End(waits, ErrorCode.NotLeaderOrFollower);
+    }
+
     /// <summary>Applies <c>min.insync.replicas</c>.</summary>
     public void RequireInSync(int replicas) => Change(_ => _minInSync = replicas);
 
@@ -137,10 +157,12 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
                     _uncommitted.Add(start, readable);
                 }
 
+                long nowMs = context.Time.MonotonicMs;
                 leading.OnAppended(end);
+                leading.TimeFollowers(nowMs);
                 _uncommitted.Add(end, bytes);
                 RequestCheckIfUnsettled(leading);
-                Commit(leading, context.Time.MonotonicMs, ref effects);
+                Commit(leading, nowMs, ref effects);
                 CheckInvariants();
                 unheard = [.. leading.Unheard];
             }
@@ -160,7 +182,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         int[] unheard;
         lock (_gate)
         {
-            if (_leading is null || leaderEpoch < _leadsSince)
+            if (_leading is null || leaderEpoch < _leadsSince || IsDeposed)
             {
                 return new(ErrorCode.NotLeaderOrFollower);
             }
@@ -309,6 +331,18 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         Change(_ => _awaitsCheck = false, mayShrink: true);
         FlushInherited();
     }
+
+    /// <inheritdoc cref="SickFollowers.Sample"/>
+    public void SampleFollowers()
+    {
+        lock (_gate)
+        {
+            _leading?.SampleFollowers(context.Time.MonotonicMs);
+        }
+    }
+
+    /// <summary>Stops waiting for a follower that has just been found sick.</summary>
+    public void OnFollowerSick() => Change(static _ => { });
 
     /// <summary>Handles the controller's response to a proposed ISR. Returns whether it has to be proposed again.</summary>
     public bool OnIsrAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch)

@@ -74,6 +74,9 @@ public sealed partial class Partition
 
     internal PartitionRole Role => _leadership.Role;
 
+    /// <inheritdoc cref="Leadership.IsDeposed"/>
+    internal bool IsDeposed => _leadership.IsDeposed;
+
     internal ReplicaRepair Repair { get; }
 
     internal FollowingReplica AsFollower { get; }
@@ -128,6 +131,13 @@ public sealed partial class Partition
         _consumers.Close();
         _followers.Close();
         RoleOrStartChanged?.Invoke();
+    }
+
+    /// <summary>Sends the waiting requests away, because another broker leads in a later epoch.</summary>
+    internal void Depose(int successorEpoch)
+    {
+        _leadership.Depose(successorEpoch);
+        EndPolls();
     }
 
     /// <summary>Compares the leader epoch that a client knows (-1 if it does not send one) with the current one (KIP-320).</summary>
@@ -280,6 +290,12 @@ public sealed partial class Partition
 
     /// <summary>Removes followers from the ISR that have been behind for too long. Called by the <see cref="FollowerChecks"/>.</summary>
     internal void CheckFollowers() => _leadership.CheckFollowers();
+
+    /// <inheritdoc cref="Leadership.SampleFollowers"/>
+    internal void SampleFollowers() => _leadership.SampleFollowers();
+
+    /// <inheritdoc cref="Leadership.OnFollowerSick"/>
+    internal void OnFollowerSick() => _leadership.OnFollowerSick();
 
     /// <summary>Handles the controller's response to a proposed ISR. Returns whether it has to be proposed again.</summary>
     internal bool OnIsrAnswer(IsrChange change, ErrorCode error, ImmutableArray<int> isr, int partitionEpoch) =>

@@ -24,7 +24,7 @@ internal static class PartitionReading
             return FetchPartitionResult.Failed(error);
         }
 
-        if (!partition.Role.IsLeader && (isFollower || !limits.MayReadFollowers || partition.Role.AwaitsStore))
+        if (partition.IsDeposed || (!partition.Role.IsLeader && (isFollower || !limits.MayReadFollowers || partition.Role.AwaitsStore)))
         {
             return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
         }

@@ -14,6 +14,9 @@ public sealed class PartitionTable
     private readonly ConcurrentDictionary<string, HostedTopic> _byName = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Guid, HostedTopic> _byId = new();
 
+    /// <summary>Raised after <see cref="Depose"/>, with the successor's leader epoch.</summary>
+    internal event Action<Partition, int>? Deposed;
+
     /// <summary>Ordered by the hashes of the topic ids, which, unlike those of names, are the same in every process.</summary>
     internal IEnumerable<HostedTopic> Topics => _byId.Values;
 
@@ -87,6 +90,16 @@ public sealed class PartitionTable
         return [.. indexes.Select(topic.Find).OfType<Partition>()];
     }
 
+    /// <inheritdoc cref="Partition.Depose"/>
+    internal void Depose(Guid topicId, int index, int successorEpoch)
+    {
+        if (_byId.GetValueOrDefault(topicId)?.Find(index) is { } partition)
+        {
+            partition.Depose(successorEpoch);
+            Deposed?.Invoke(partition, successorEpoch);
+        }
+    }
+
     private void Put(HostedTopic topic)
     {
         _byId[topic.Id] = topic;
@@ -95,7 +108,7 @@ public sealed class PartitionTable
 
     private ErrorCode RequireLeader(ErrorCode error, ref Partition? partition)
     {
-        if (partition is not null && (!partition.Role.IsLeader || AreRolesOutdated))
+        if (partition is not null && (!partition.Role.IsLeader || partition.IsDeposed || AreRolesOutdated))
         {
             partition = null;
             return ErrorCode.NotLeaderOrFollower;

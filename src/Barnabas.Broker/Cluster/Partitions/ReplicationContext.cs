@@ -59,6 +59,9 @@ internal sealed record ReplicationContext
     /// <summary>Collects the partitions whose followers have to be checked from time to time.</summary>
     public required FollowerChecks Checks { get; init; }
 
+    /// <inheritdoc cref="LeaderState.Sickness"/>
+    public SickFollowers? Sickness { get; init; }
+
     /// <summary>Called when an append has failed, usually because its disk is full.</summary>
     public required Action<PartitionLog> OnRefused { get; init; }
 

@@ -26,7 +26,6 @@ internal sealed partial class ReplicationPart : BackgroundPart
     private readonly ReplicaFetchers _fetchers;
     private readonly IsrProposals _proposals;
     private readonly FollowerReminders _reminders;
-    private readonly FollowerChecks _checks = new();
     private readonly NodeContext _node;
     private readonly MetadataPart _metadata;
     private readonly StoragePart _storage;
@@ -52,6 +51,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         _proposals = new(node.Id, Epoch, source.IsrController, Tasks, _logger);
         _fetchers = new(FetcherOptions(links), Tasks, node.NewRandom(), _logger);
         Followers = new(ActiveEpochOf);
+        Links = new(ActiveEpochOf);
         _reminders = new(Followers.Hurry, node.Time);
         var homes = new ReplicaHomes(node.Id, logs, Report);
         string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
@@ -99,6 +99,10 @@ internal sealed partial class ReplicationPart : BackgroundPart
 
     /// <summary>The followers that wait for records of this broker.</summary>
     public FollowerPolls Followers { get; }
+
+    public FollowerChecks Checks { get; } = new();
+
+    public FollowerLinks Links { get; }
 
     /// <summary>The replication throttles.</summary>
     public ReplicationThrottles Throttles { get; }
@@ -204,7 +208,8 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Report = Report,
         Hurry = Followers.Hurry,
         Remind = _reminders.Add,
-        Checks = _checks,
+        Checks = Checks,
+        Sickness = new SickFollowers(_node.Id, Links, id => _metadata.Image().Cluster.Broker(id)?.Rack),
         OnRefused = disks.OnRefused,
         OnDamaged = Unhealthy.OnDamaged,
         IsWithdrawn = _storage.Withdrawn.Contains,
@@ -234,7 +239,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Handover.CheckStalls(_metadata.Source.Committed.Topics);
     }
 
-    private void CheckFollowers() => _checks.Run((partition, failure) => LogCheckFailed(_logger, failure, partition.Id));
+    private void CheckFollowers() => Checks.Run((partition, failure) => LogCheckFailed(_logger, failure, partition.Id));
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The followers of {Partition} could not be checked; retrying in a second")]
     private static partial void LogCheckFailed(ILogger logger, Exception failure, TopicPartition partition);

@@ -18,6 +18,7 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
     where TShard : class, ICoordinatorShard
 {
     private volatile int _partitionCount;
+    private bool _hasMetadata;
 
     /// <summary>Set by the coordinator's part before the first request, if clients can make its state grow.</summary>
     public CoordinatorMemory<TShard>? Memory { get; set; }
@@ -103,6 +104,12 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
 
     public void OnMetadataChange(MetadataChange change)
     {
+        if (!_hasMetadata)
+        {
+            _hasMetadata = true;
+            partitions.Deposed += OnDeposed;
+        }
+
         if (change.Delta.Topics is not null)
         {
             _partitionCount = change.Image.Topics.Find(topic)?.Partitions.Length ?? 0;
@@ -140,6 +147,15 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
             {
                 Runtime.Load(led.Partition, led.New.LeaderEpoch, new PartitionCoordinatorLog(partition!));
             }
+        }
+    }
+
+    /// <summary>Requests that write nothing would go on succeeding here, and their clients would not look for the new coordinator.</summary>
+    private void OnDeposed(Partition partition, int successorEpoch)
+    {
+        if (partition.Id.Topic == topic)
+        {
+            Runtime.Unload(partition.Id.Partition, successorEpoch);
         }
     }
 }

@@ -108,6 +108,9 @@ internal static class TopicEvents
             { Fenced: true } => $"broker {id} stopped or lost contact with the controller",
             var broker when !broker.IsOnline(now.DirectoryOf(id)) =>
                 $"broker {id} took its replica offline (a full, stalled or failed disk, or a damaged log)",
+
+            // In KRaft mode, nothing else takes a leader that is still running out of its ISR.
+            _ when id == old.Leader && !now.Isr.Contains(id) && cluster.ControllingBroker is null => $"broker {id} was slow or did not respond",
             _ => null,
         };
     }

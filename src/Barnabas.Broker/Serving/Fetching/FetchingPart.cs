@@ -22,7 +22,7 @@ internal sealed class FetchingPart(NodeContext node, MetadataPart metadata, Repl
             new(node.Logging.CreateLogger<FetchDownConverter>()),
             replication.Followers,
             replication.Throttles.Leader,
-            new(metadata.Image),
+            new(metadata.ImageForClients),
             node.Configuration.FetchMaxBytes,
             node.Time),
         new ListOffsetsHandler(replication.Partitions),

@@ -27,7 +27,7 @@ internal sealed class ProducingPart(
         partitions,
         transactions.Gate.AskAsync,
         new SchemaValidator(schemas).Validate,
-        new LeaderHints(metadata.Image),
+        new LeaderHints(metadata.ImageForClients),
         _stalled,
         _refused,
         memory.HasRoom);

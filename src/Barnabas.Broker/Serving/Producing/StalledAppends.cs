@@ -109,17 +109,25 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
                 Release(context, batches.Length);
             }
 
-            if (!partition.Role.IsLeader)
+            if (!partition.Role.IsLeader || partition.IsDeposed)
             {
                 // A log on a disk that hangs learns its new role only later.
-                return Failed(ErrorCode.NotLeaderOrFollower, $"The leadership of {partition.Id} has changed in the meantime.");
+                return NoLongerLeader();
             }
         }
 
         static Task<AppendResult> Failed(ErrorCode error, string message) => Task.FromResult(AppendResult.Failed(error, message));
 
+        Task<AppendResult> NoLongerLeader() => Failed(ErrorCode.NotLeaderOrFollower, $"The leadership of {partition.Id} has changed in the meantime.");
+
         Task<AppendResult>? AppendUnlessStalled()
         {
+            if (partition.IsDeposed)
+            {
+                isBusy = false;
+                return NoLongerLeader();
+            }
+
             if (partition.Log.Activity.WritesHang)
             {
                 return null;

@@ -61,7 +61,7 @@ internal sealed class SharePartitionHost
     /// <summary>Whether the leader epoch has ended, or the stored state was replaced. Sessions then attach anew.</summary>
     public bool IsStale => _isOutdated || !IsLeader;
 
-    private bool IsLeader => Partition.Role is { IsLeader: true } role && role.LeaderEpoch == _leaderEpoch;
+    private bool IsLeader => Partition.Role is { IsLeader: true } role && role.LeaderEpoch == _leaderEpoch && !Partition.IsDeposed;
 
     private long ReadableEnd => _settings.IsReadCommitted
         ? Math.Min(Partition.Log.LastStableOffset, Partition.HighWatermark)

@@ -61,6 +61,10 @@ internal sealed class BrokerSessions(long timeoutMs)
     public bool IsValid(int brokerId, long nowMs) =>
         _waiting.ContainsKey(brokerId) || (_sessions.TryGetValue(brokerId, out Session session) && nowMs - session.LastContactMs < timeoutMs);
 
+    /// <summary>For how long the broker could have sent its next heartbeat; very long if it has no session.</summary>
+    public long SilenceMs(int brokerId, long nowMs) =>
+        _waiting.ContainsKey(brokerId) ? 0 : _sessions.TryGetValue(brokerId, out Session session) ? nowMs - session.LastContactMs : long.MaxValue;
+
     /// <summary>When the next session expires unless its broker sends a heartbeat; null if no session is valid.</summary>
     public long? NextEndMs(long nowMs) => _sessions.Values.Select(session => (long?)session.LastContactMs + timeoutMs).Where(end => end > nowMs).Min();
 

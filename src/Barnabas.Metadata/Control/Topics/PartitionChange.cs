@@ -19,6 +19,9 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
     /// <summary>Whether a broker may lead: it must be alive and not shutting down, and the directory of its replica online.</summary>
     public required Func<int, bool> IsAcceptableLeader { get; set; }
 
+    /// <summary>Whether a broker should become the leader only if no other can.</summary>
+    public Func<int, bool> IsSick { get; init; } = static _ => false;
+
     /// <summary>The directory that a new replica on a broker gets.</summary>
     public required Func<int, Guid> DefaultDirectory { get; init; }
 
@@ -282,7 +285,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
     private (int Leader, bool Unclean) ChooseLeader()
     {
-        if (Election == Election.Preferred && MayLead(Assignment.Replicas[0]))
+        if (Election == Election.Preferred && MayLead(Assignment.Replicas[0]) && !IsSick(Assignment.Replicas[0]))
         {
             return (Assignment.Replicas[0], false);
         }
@@ -292,7 +295,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             return (partition.Leader, false);
         }
 
-        foreach (int replica in Assignment.Replicas)
+        foreach (int replica in Assignment.Replicas.OrderBy(IsSick))
         {
             if (MayLead(replica))
             {

@@ -10,6 +10,9 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
     private const string MinInSyncReplicas = "min.insync.replicas";
     private const string UncleanLeaderElection = "unclean.leader.election.enable";
 
+    /// <inheritdoc cref="PartitionChange.IsSick"/>
+    public Func<int, bool> IsSick { get; init; } = static _ => false;
+
     /// <summary>
     /// A change that keeps everything, except a leader that may no longer lead. <paramref name="isActive"/> decides which brokers count as active; if it is
     /// null, the image does.
@@ -21,6 +24,7 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
         return new PartitionChange(topic.Id, partitionId, partition)
         {
             IsAcceptableLeader = broker => isActive(broker) && IsOnline(image, partition, broker),
+            IsSick = IsSick,
             DefaultDirectory = broker => image.Cluster.Broker(broker)?.DefaultDirectory ?? KafkaUuid.MigratingDirectory,
             MetadataVersion = image.Features.MetadataVersion,
             UsesZooKeeper = image.Features.UsesZooKeeper,

@@ -30,7 +30,14 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
 
     public string Directory => directory;
 
+    /// <summary>Times the appends of leaders.</summary>
     public WritePace Pace { get; } = new(time);
+
+    /// <summary>Times the appends of followers.</summary>
+    public WritePace CopyPace { get; } = new(time);
+
+    /// <summary>Times the flushes that records wait for.</summary>
+    public WritePace FlushPace { get; } = new(time);
 
     /// <summary>Whether any call is overdue, even a flush.</summary>
     public bool IsOverdue => _overdue > 0;

@@ -15,6 +15,9 @@ internal sealed class WritePace(TimeProvider time)
 
     private long _lastLongWrite = Never;
 
+    /// <summary>The ticks of the latest write since the last sample.</summary>
+    private long _lastDuration = Never;
+
     /// <summary>When one of the writes in progress began. If another one hangs, the next that begins hangs too, and is then this one.</summary>
     private long _writingSince = Never;
 
@@ -33,11 +36,25 @@ internal sealed class WritePace(TimeProvider time)
     public void End(long began)
     {
         long now = time.GetTimestamp();
-        if (time.GetElapsedTime(began, now) >= LongWrite)
+        TimeSpan duration = time.GetElapsedTime(began, now);
+        Volatile.Write(ref _lastDuration, duration.Ticks);
+        if (duration >= LongWrite)
         {
             Volatile.Write(ref _lastLongWrite, now);
         }
 
         Interlocked.CompareExchange(ref _writingSince, Never, began);
+    }
+
+    /// <summary>Returns how long the latest write took, or the one in progress has taken. Null if there was none since the last call.</summary>
+    public TimeSpan? TakeSample()
+    {
+        long ticks = Interlocked.Exchange(ref _lastDuration, Never);
+        if (Volatile.Read(ref _writingSince) is var since and not Never)
+        {
+            ticks = Math.Max(ticks, time.GetElapsedTime(since).Ticks);
+        }
+
+        return ticks == Never ? null : TimeSpan.FromTicks(ticks);
     }
 }

@@ -24,6 +24,10 @@ internal static class ReplicationConfigs
         Theme.Boolean("eligible.leader.replicas.enable", High).Default(false).Only39()
             .Doc("Keep a set of replicas that may become leader when the ISR is empty.");
 
+    public static readonly ConfigKey<bool> BypassSickBrokers =
+        Theme.Boolean("barnabas.sick.brokers.bypass.enable", Medium, ClusterWide).Default(true).Internal().ActedOn()
+            .Doc("Take a slow or hung broker out of the ISRs that can spare it, and move its leaderships, within seconds.");
+
     public static readonly ConfigKey<bool> AutoLeaderRebalanceEnable =
         Theme.Boolean("auto.leader.rebalance.enable", High).Default(true).ActedOn()
             .Doc("Return leadership to preferred replicas periodically.");

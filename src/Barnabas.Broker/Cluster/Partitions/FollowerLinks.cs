@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using Barnabas.Metadata.Sickness;
+
+namespace Barnabas.Broker.Partitions;
+
+/// <summary>
+/// The brokers that the leaders on this broker do not wait for: those that hold up commits, and those that the controller
+/// calls sick. One loop calls <see cref="Review"/> and <see cref="Clear"/>. The other members are thread-safe.
+/// </summary>
+/// <param name="activeEpochOf">See <see cref="ReplicationContext.ActiveEpochOf"/>.</param>
+internal sealed class FollowerLinks(Func<int, long?> activeEpochOf)
+{
+    private readonly SortedDictionary<int, FollowerLink> _links = [];
+    private volatile ImmutableSortedDictionary<int, SickBroker> _sick = ImmutableSortedDictionary<int, SickBroker>.Empty;
+    private Report? _report;
+
+    /// <summary>The running brokers that are sick or on probation, by id. This broker may be among them.</summary>
+    public ImmutableSortedDictionary<int, SickBroker> Sick => _sick;
+
+    public SickBroker? Find(int brokerId) => _sick.TryGetValue(brokerId, out SickBroker? sick) ? sick : null;
+
+    /// <summary>Takes the controller's verdicts for the next review.</summary>
+    public void OnReported(IReadOnlyList<SickBroker> sick, long nowMs) => Volatile.Write(ref _report, new Report(sick, nowMs));
+
+    /// <summary>Returns the link to a running broker, or null. A broker that has restarted begins with a clean record.</summary>
+    public FollowerLink? To(int brokerId)
+    {
+        if (activeEpochOf(brokerId) is not { } epoch)
+        {
+            return null;
+        }
+
+        if (!_links.TryGetValue(brokerId, out FollowerLink? link) || link.Epoch != epoch)
+        {
+            link = new FollowerLink(brokerId, epoch);
+            _links[brokerId] = link;
+        }
+
+        return link;
+    }
+
+    /// <summary>Samples the busy partitions, judges the links, and lets those partitions act on the verdicts.</summary>
+    public void Review(FollowerChecks checks, long nowMs, bool wasPaused)
+    {
+        Partition[] busy = checks.Unsettled();
+        foreach (Partition partition in busy)
+        {
+            partition.SampleFollowers();
+        }
+
+        if (Interlocked.Exchange(ref _report, null) is { } report)
+        {
+            foreach (SickBroker sick in report.Sick.Where(sick => activeEpochOf(sick.Id) == sick.Epoch))
+            {
+                To(sick.Id)?.OnReported(sick, report.AtMs);
+            }
+        }
+
+        var verdicts = ImmutableSortedDictionary<int, SickBroker>.Empty;
+        foreach (var (id, link) in _links)
+        {
+            link.Judge(nowMs, wasPaused);
+            if (link.Verdict is { } verdict && activeEpochOf(id) == link.Epoch)
+            {
+                verdicts = verdicts.Add(id, verdict);
+            }
+        }
+
+        // From then on, each fetch makes its partition look at the verdicts.
+        bool hasNewSymptom = verdicts.Values.Any(verdict => !verdict.IsRecovering && Find(verdict.Id) is not { IsRecovering: false });
+        _sick = verdicts;
+        foreach (Partition partition in hasNewSymptom ? busy : [])
+        {
+            partition.OnFollowerSick();
+        }
+    }
+
+    /// <summary>Trusts all brokers again.</summary>
+    public void Clear()
+    {
+        _links.Clear();
+        _sick = ImmutableSortedDictionary<int, SickBroker>.Empty;
+    }
+
+    private sealed record Report(IReadOnlyList<SickBroker> Sick, long AtMs);
+}

@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using Barnabas.Broker.Checks;
+using Barnabas.Broker.Metrics;
+using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Sickness;
+using Barnabas.Metadata.Status;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Sickness;
+
+/// <summary>Names the sick brokers in the log, the status and a gauge. One loop calls <see cref="Update"/>; the rest is thread-safe.</summary>
+internal sealed partial class SicknessReport(Func<MetadataImage> image, TimeProvider time, ILogger logger)
+{
+    private volatile ImmutableSortedDictionary<int, Case> _cases = ImmutableSortedDictionary<int, Case>.Empty;
+
+    public void Update(ImmutableSortedDictionary<int, SickBroker> sick)
+    {
+        if (sick.IsEmpty && _cases.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (SickBroker broker in sick.Values.Where(broker => !_cases.ContainsKey(broker.Id)))
+        {
+            LogSick(broker.Id, broker.Evidence);
+        }
+
+        foreach (int id in _cases.Keys.Where(id => !sick.ContainsKey(id) && image().Cluster.IsActive(id)))
+        {
+            LogTrusted(id);
+        }
+
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        _cases = sick.ToImmutableSortedDictionary(
+            static entry => entry.Key, entry => new Case(entry.Value, _cases.GetValueOrDefault(entry.Key)?.SinceMs ?? nowMs));
+    }
+
+    public void Declare(Instruments instruments) => instruments.Gauges(
+        "barnabas.sick.broker.delay.ms",
+        "The measured delay of each broker that this broker takes for sick or has on probation; absent otherwise.",
+        () => _cases.Values.Select(static one => Instruments.Series(one.Broker.DelayMs, "broker", $"{one.Broker.Id}", "symptom", one.Broker.Label)));
+
+    public void Check(Inspection inspection)
+    {
+        foreach (var (broker, sinceMs) in _cases.Values)
+        {
+            Problem problem = broker.IsRecovering
+                ? ProblemKind.BrokerSick.Of(
+                    $"Broker {broker.Id} was sick: {broker.Evidence}.",
+                    "The broker returns to its partitions by itself, once it has been well for a while.")
+                : ProblemKind.BrokerSick.Of(
+                    $"Broker {broker.Id} is sick: {broker.Evidence}.",
+                    $"Check the disks, the CPU and the network of node {broker.Id}. Meanwhile, partitions with enough other "
+                        + "replicas go on without that broker: see docs/operate/failover.md.");
+            var bypassed = from topic in image().Topics.ById.Values
+                           from partition in topic.Partitions.Index()
+                           where partition.Item.Replicas.Contains(broker.Id) && !partition.Item.Isr.Contains(broker.Id)
+                           orderby topic.Name, partition.Index
+                           select new PartitionName(topic.Name, partition.Index);
+            inspection.Report(problem with { Nodes = [broker.Id], Partitions = [.. bypassed], SinceMs = sinceMs });
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Broker {Broker} is sick: {Evidence}. Partitions with enough other replicas go on without that broker until it has "
+            + "recovered. Check its disks, CPU and network")]
+    private partial void LogSick(int broker, string evidence);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Broker {Broker} no longer counts as sick")]
+    private partial void LogTrusted(int broker);
+
+    private sealed record Case(SickBroker Broker, long SinceMs);
+}

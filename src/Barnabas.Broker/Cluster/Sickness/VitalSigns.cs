@@ -1,0 +1,62 @@
+using Barnabas.Metadata.Sickness;
+
+namespace Barnabas.Broker.Sickness;
+
+/// <summary>Turns a broker's samples of itself into its <see cref="Vitals"/>. A pure state machine, owned by one loop.</summary>
+internal sealed class VitalSigns(int heartbeatIntervalMs)
+{
+    /// <summary>The waits between samples differ, or the samples would fall into step with a process that is paused regularly.</summary>
+    private static readonly int[] WaitsMs = [100, 200, 300, 150, 250];
+
+    private readonly RecentMedian _writes = new();
+    private readonly RecentMedian _flushes = new();
+    private readonly RecentMedian _pauses = new();
+    private int _turn;
+
+    /// <summary>How long to wait for the next sample.</summary>
+    public int WaitMs => WaitsMs[_turn];
+
+    /// <summary>Whether this process was held up before the latest sample for so long that its peers look slow.</summary>
+    public bool WasPaused { get; private set; }
+
+    /// <summary>Takes a sample: how long the wait has really lasted, and the duration of a write and a flush, if there were any.</summary>
+    public Vitals Sample(long nowMs, long waitedMs, long? writeMs, long? flushMs)
+    {
+        long pauseMs = Math.Max(waitedMs - WaitMs, 0);
+        WasPaused = pauseMs >= WaitsMs[0];
+        _turn = (_turn + 1) % WaitsMs.Length;
+        return new Vitals(heartbeatIntervalMs, _writes.Add(nowMs, writeMs), _flushes.Add(nowMs, flushMs), _pauses.Add(nowMs, pauseMs));
+    }
+
+    /// <summary>Covers three seconds on a busy broker, and more on a quiet one.</summary>
+    private sealed class RecentMedian
+    {
+        private const int MaxSamples = 15;
+        private const long MaxAgeMs = 30_000;
+
+        private readonly Queue<(long AtMs, int Value)> _samples = new();
+
+        public int Add(long nowMs, long? value)
+        {
+            if (value is { } sample)
+            {
+                _samples.Enqueue((nowMs, (int)Math.Min(sample, int.MaxValue)));
+            }
+
+            while (_samples.TryPeek(out var oldest) && (_samples.Count > MaxSamples || nowMs - oldest.AtMs > MaxAgeMs))
+            {
+                _samples.Dequeue();
+            }
+
+            Span<int> sorted = stackalloc int[_samples.Count];
+            int count = 0;
+            foreach (var (_, known) in _samples)
+            {
+                sorted[count++] = known;
+            }
+
+            sorted.Sort();
+            return 2 * count > MaxSamples ? sorted[(count - 1) / 2] : Vitals.Unknown;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using Barnabas.Metadata.Control.Topics;
+using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Records;
+using Barnabas.Metadata.Sickness;
+using Barnabas.Protocol.Messages;
+
+namespace Barnabas.Metadata.Control.Cluster;
+
+/// <summary>
+/// Moves leadership away from sick brokers, and back when they have recovered. These are ordinary elections within the ISR,
+/// so a wrong verdict loses nothing that is committed. Owned by the controller's loop.
+/// </summary>
+internal sealed class SicknessControl(ControllerOptions options, SickBrokers brokers, PartitionRules rules)
+{
+    /// <summary>The elections that each sick broker has not applied yet, with the offsets of their records.</summary>
+    private readonly Dictionary<int, Queue<(long Offset, Succession Succession)>> _successions = [];
+
+    /// <summary>The offset of each broker's unfencing. A broker delays its heartbeats until it has applied that record.</summary>
+    private readonly Dictionary<int, long> _unfencings = [];
+
+    /// <summary>The input of the last search for elections, which visits every partition.</summary>
+    private (TopicsImage? Topics, int[] Sick, int[] Recovered) _searched = (null, [], []);
+
+    /// <inheritdoc cref="SickBrokers.All"/>
+    public IEnumerable<SickBroker> Sick => brokers.All;
+
+    public void Restart()
+    {
+        brokers.Clear();
+        _successions.Clear();
+        _unfencings.Clear();
+        _searched = (null, [], []);
+    }
+
+    /// <summary>The former controller may be frozen, and would then never say how often its heartbeats are due.</summary>
+    public void Expect(BrokerRegistration? predecessor)
+    {
+        if (predecessor is not null)
+        {
+            brokers.OnHeartbeat(predecessor, new Vitals(options.HeartbeatIntervalMs), isExpected: true);
+        }
+    }
+
+    /// <summary>Takes a broker's vitals, and adds the news to the response, which is sent once all elections are committed.</summary>
+    public void OnHeartbeat(MetadataImage image, BrokerHeartbeatRequest request, BrokerHeartbeatResponse response, ControllerContext context)
+    {
+        BrokerRegistration broker = image.Cluster.Broker(request.BrokerId)!;
+        if (broker.Fenced)
+        {
+            _unfencings[broker.Id] = context.NextOffset;
+        }
+
+        Vitals? vitals = options.BypassesSickBrokers() ? SicknessField.VitalsIn(request.UnknownTaggedFields) : null;
+        brokers.OnHeartbeat(broker, vitals, request.CurrentMetadataOffset >= _unfencings.GetValueOrDefault(broker.Id, -1));
+        var unapplied = _successions.GetValueOrDefault(broker.Id) ?? [];
+        while (unapplied.TryPeek(out var oldest) && oldest.Offset <= request.CurrentMetadataOffset)
+        {
+            unapplied.Dequeue();
+        }
+
+        if (vitals is not null && (unapplied.Count > 0 || Sick.Any()))
+        {
+            var successions = unapplied.Take(SicknessField.MaxSuccessions).Select(static entry => entry.Succession);
+            response.UnknownTaggedFields = SicknessField.With(response.UnknownTaggedFields, new SicknessNews([.. Sick], [.. successions]));
+        }
+    }
+
+    /// <summary>Call it at least once a second.</summary>
+    public ControllerResult<bool> Review(MetadataImage image, ControllerContext context)
+    {
+        if (!options.BypassesSickBrokers())
+        {
+            Restart();
+            return ControllerResults.Reply(false);
+        }
+
+        brokers.Review(image.Cluster, options.IsCombined ? options.NodeId : null, context.MonotonicMs);
+        int[] sick = [.. from broker in Sick where !broker.IsRecovering select broker.Id];
+        int[] recovered = options.AutoLeaderRebalance
+            ? [.. brokers.RecoveredAfter(context.MonotonicMs - options.LeaderImbalanceCheckIntervalMs)]
+            : [];
+        bool isSearched = ReferenceEquals(_searched.Topics, image.Topics)
+            && _searched.Sick.SequenceEqual(sick) && _searched.Recovered.SequenceEqual(recovered);
+        _searched = (sick.Length + recovered.Length > 0 ? image.Topics : null, sick, recovered);
+        return isSearched || _searched.Topics is null
+            ? ControllerResults.Reply(false)
+            : ControllerResults.InBatches(Elect(image, sick, recovered, context.NextOffset), false);
+    }
+
+    private List<VersionedRecord> Elect(MetadataImage image, int[] sick, int[] recovered, long nextOffset)
+    {
+        List<VersionedRecord> records = [];
+        SortedDictionary<int, int> moved = [];
+        foreach (TopicImage topic in image.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
+        {
+            foreach (var (index, partition) in topic.Partitions.Index())
+            {
+                if (sick.Contains(partition.Leader) && Depose(image, topic, index) is { } change && change.Build() is { } record)
+                {
+                    var succession = new Succession(topic.Id, index, change.Result.Leader, change.Result.LeaderEpoch);
+                    _successions.TryAdd(partition.Leader, []);
+                    _successions[partition.Leader].Enqueue((nextOffset + records.Count, succession));
+                    moved[partition.Leader] = moved.GetValueOrDefault(partition.Leader) + 1;
+                    records.Add(record);
+                }
+                else if (recovered.Contains(partition.Replicas[0]) && Reinstate(image, topic, index)?.Build() is { } returned)
+                {
+                    records.Add(returned);
+                }
+            }
+        }
+
+        foreach (SickBroker broker in Sick.Where(broker => moved.ContainsKey(broker.Id)))
+        {
+            options.Warn($"Broker {broker.Id} is sick: {broker.Evidence}. Other brokers now lead {moved[broker.Id]} of its partitions");
+        }
+
+        return records;
+    }
+
+    /// <summary>The leader also leaves the ISR, or its successor would wait for it. Returns null if the ISR cannot spare it.</summary>
+    private PartitionChange? Depose(MetadataImage image, TopicImage topic, int index)
+    {
+        PartitionRegistration partition = topic.Partitions[index];
+        PartitionChange change = rules.Change(image, topic, index);
+        change.Isr = partition.Isr.Remove(partition.Leader);
+        bool isSpare = SpareReplicas.Suffice(
+            partition.Isr,
+            partition.Leader,
+            change.MinInSyncReplicas,
+            member => change.IsAcceptableLeader(member) && !brokers.IsSick(member),
+            member => image.Cluster.Broker(member)?.Rack);
+        return isSpare ? change : null;
+    }
+
+    private PartitionChange? Reinstate(MetadataImage image, TopicImage topic, int index)
+    {
+        PartitionRegistration partition = topic.Partitions[index];
+        if (partition.Leader == partition.Replicas[0] || partition.Leader < 0 || !partition.Isr.Contains(partition.Replicas[0]))
+        {
+            return null;
+        }
+
+        PartitionChange change = rules.Change(image, topic, index);
+        change.Election = Election.Preferred;
+        return change;
+    }
+}

@@ -1,0 +1,111 @@
+using Barnabas.Protocol.Wire;
+
+namespace Barnabas.Metadata.Sickness;
+
+/// <summary>What a broker measures about itself: recent medians in milliseconds, or <see cref="Unknown"/>.</summary>
+/// <param name="IntervalMs">The time between its heartbeats.</param>
+/// <param name="WriteMs">An append to its slowest disk.</param>
+/// <param name="FlushMs">A flush that records wait for.</param>
+/// <param name="PauseMs">How late a timer fires.</param>
+internal readonly record struct Vitals(int IntervalMs, int WriteMs = Vitals.Unknown, int FlushMs = Vitals.Unknown, int PauseMs = Vitals.Unknown)
+{
+    public const int Unknown = -1;
+}
+
+/// <summary>The election that has taken a partition from a sick broker.</summary>
+internal readonly record struct Succession(Guid TopicId, int Partition, int Leader, int LeaderEpoch);
+
+/// <summary>What the controller tells a broker: who is sick, and the successions that the broker's metadata still lacks.</summary>
+internal sealed record SicknessNews(IReadOnlyList<SickBroker> Sick, IReadOnlyList<Succession> Successions);
+
+/// <summary>
+/// The tagged field of BrokerHeartbeat that carries <see cref="Vitals"/> in the request and <see cref="SicknessNews"/> in
+/// the response. Apache Kafka ignores it. Later releases may append to it. Stateless.
+/// </summary>
+internal static class SicknessField
+{
+    /// <summary>Keeps a response below a megabyte.</summary>
+    public const int MaxSuccessions = 30_000;
+
+    private const int Tag = ExtensionTags.Sickness;
+
+    /// <summary>Adds the field after the others, which have lower tags.</summary>
+    public static List<RawTaggedField> With(List<RawTaggedField>? others, Vitals vitals)
+    {
+        using var writer = new MessageWriter();
+        writer.WriteInt32(vitals.IntervalMs);
+        writer.WriteInt32(vitals.WriteMs);
+        writer.WriteInt32(vitals.FlushMs);
+        writer.WriteInt32(vitals.PauseMs);
+        return [.. others ?? [], new RawTaggedField(Tag, writer.WrittenSpan.ToArray())];
+    }
+
+    /// <inheritdoc cref="With(List{RawTaggedField}, Vitals)"/>
+    public static List<RawTaggedField> With(List<RawTaggedField>? others, SicknessNews news)
+    {
+        using var writer = new MessageWriter();
+        writer.WriteInt32(news.Sick.Count);
+        foreach (SickBroker sick in news.Sick)
+        {
+            writer.WriteInt32(sick.Id);
+            writer.WriteInt64(sick.Epoch);
+            writer.WriteInt8((sbyte)sick.Symptom);
+            writer.WriteInt32(sick.DelayMs);
+            writer.WriteBoolean(sick.IsRecovering);
+        }
+
+        writer.WriteInt32(news.Successions.Count);
+        foreach (Succession succession in news.Successions)
+        {
+            writer.WriteUuid(succession.TopicId);
+            writer.WriteInt32(succession.Partition);
+            writer.WriteInt32(succession.Leader);
+            writer.WriteInt32(succession.LeaderEpoch);
+        }
+
+        return [.. others ?? [], new RawTaggedField(Tag, writer.WrittenSpan.ToArray())];
+    }
+
+    /// <summary>Returns null if the field is absent.</summary>
+    /// <exception cref="ProtocolException">The field is malformed.</exception>
+    public static Vitals? VitalsIn(List<RawTaggedField>? fields)
+    {
+        if (Find(fields) is not { } found)
+        {
+            return null;
+        }
+
+        var reader = new MessageReader(found.Data);
+        return new Vitals(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
+    }
+
+    /// <inheritdoc cref="VitalsIn"/>
+    public static SicknessNews? NewsIn(List<RawTaggedField>? fields)
+    {
+        if (Find(fields) is not { } found)
+        {
+            return null;
+        }
+
+        var reader = new MessageReader(found.Data);
+        List<SickBroker> sick = [];
+        for (int left = reader.ReadInt32(); left > 0; left--)
+        {
+            sick.Add(new SickBroker(reader.ReadInt32(), reader.ReadInt64(), (Symptom)reader.ReadInt8(), reader.ReadInt32())
+            {
+                IsRecovering = reader.ReadBoolean(),
+            });
+        }
+
+        List<Succession> successions = [];
+        for (int left = reader.ReadInt32(); left > 0; left--)
+        {
+            successions.Add(new Succession(reader.ReadUuid(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32()));
+        }
+
+        return new SicknessNews(sick, successions);
+    }
+
+    private static RawTaggedField? Find(List<RawTaggedField>? fields) =>
+        fields?.FindIndex(static field => field.Tag == Tag) is >= 0 and int index ? fields[index] : null;
+}

@@ -1,0 +1,107 @@
+using Barnabas.Client.Producing;
+using Barnabas.Client.Records;
+using Barnabas.Testing;
+using Barnabas.Tools.Tests.Monitoring;
+
+namespace Barnabas.Tools.Tests.Status;
+
+/// <summary>Three nodes, of which one has a disk that hangs. Kafka's own timeouts are so long that only the bypass can help.</summary>
+[Slow]
+public sealed class SickBrokerTests
+{
+    private const string Bypass = "barnabas.sick.brokers.bypass.enable";
+
+    [Fact]
+    public async Task Writes_go_on_without_a_broker_whose_disk_hangs_and_it_leads_again_afterwards()
+    {
+        await using var cluster = await StartAsync();
+        var (sick, well) = await CreateTopicAsync(cluster);
+        var person = new OnCall(well.Address);
+        using var scraper = new Scraper(well.Broker);
+        await using var producer = cluster.CreateProducer<string, string>();
+        await WriteEverywhereAsync(producer);
+
+        sick.Disk.Stall();
+        try
+        {
+            await WriteEverywhereAsync(producer);
+
+            // The broker cannot store this election, and knows of it all the same.
+            Assert.NotEqual(sick.Id, LeaderOfFirst(well));
+            Assert.Equal(sick.Id, LeaderOfFirst(sick));
+            await new OnCall(sick.Address).ReadsAsync("topics --describe --topic orders", $"Partition: 0\tLeader: {LeaderOfFirst(well)}");
+
+            var problem = await person.SeesAmongOthersAsync("broker-sick", $"Broker {sick.Id} is sick: its disk took");
+            Assert.Equal(2, (int)problem["partitions"]!);
+            await person.ReadsAsync("why partition orders-0", $"broker {sick.Id} was slow or did not respond", "its disk took");
+            await person.ReadsAsync("why partition orders-1", $"follower {sick.Id} is sick");
+            string series = $$"""barnabas_sick_broker_delay_ms{broker="{{sick.Id}}",symptom="slow-writes"}""";
+            await Wait.UntilAsync(async () => (await scraper.ScrapeAsync()).ContainsKey(series));
+        }
+        finally
+        {
+            sick.Disk.Resume();
+        }
+
+        await Until.ReachedAsync("the broker leads again", async () =>
+        {
+            await WriteEverywhereAsync(producer);
+            return LeaderOfFirst(well) == sick.Id;
+        });
+        await person.SeesNoProblemAsync();
+    }
+
+    [Fact]
+    public async Task The_setting_ends_the_bypass_without_a_restart()
+    {
+        await using var cluster = await StartAsync();
+        var (sick, well) = await CreateTopicAsync(cluster);
+        var person = new OnCall(well.Address);
+        await using var producer = cluster.CreateProducer<string, string>();
+        await WriteEverywhereAsync(producer);
+        using var scraper = new Scraper(well.Broker);
+
+        sick.Disk.Stall();
+        try
+        {
+            await WriteEverywhereAsync(producer);
+            await person.SeesAmongOthersAsync("broker-sick");
+            await person.RunAsync($"configs --alter --broker-defaults --add-config {Bypass}=false");
+            await Wait.UntilAsync(async () => !(await scraper.ScrapeAsync()).Keys.Any(static series => series.Contains("sick")));
+        }
+        finally
+        {
+            sick.Disk.Resume();
+        }
+
+        await person.SeesNoProblemAsync();
+    }
+
+    private static Task<KafkaCluster> StartAsync() => KafkaCluster.StartAsync(new KafkaClusterOptions
+    {
+        Brokers = 3,
+        InMemoryDisk = true,
+        Configuration = new Dictionary<string, string>
+        {
+            [Bypass] = "true",
+            ["replica.lag.time.max.ms"] = "600000",
+            ["log.dir.failure.timeout.ms"] = "600000",
+            ["broker.session.timeout.ms"] = "600000",
+        },
+    });
+
+    /// <summary>The first node leads partition 0, and the second partition 1. The second is the active controller.</summary>
+    private static async Task<(KafkaNode Sick, KafkaNode Well)> CreateTopicAsync(KafkaCluster cluster)
+    {
+        int well = (await cluster.Admin.DescribeMetadataQuorumAsync()).LeaderId;
+        int sick = (well % 3) + 1;
+        int third = (sick % 3) + 1;
+        await new OnCall(cluster.BootstrapServers).RunAsync($"topics --create --topic orders --replica-assignment {sick}:{well}:{third},{well}:{sick}:{third}");
+        return (cluster.Node(sick), cluster.Node(well));
+    }
+
+    private static int? LeaderOfFirst(KafkaNode node) => node.Broker.Image.Topics.Partition("orders", 0)?.Leader;
+
+    private static async Task WriteEverywhereAsync(KafkaProducer<string, string> producer) => await Task.WhenAll(
+        Enumerable.Range(0, 2).Select(partition => producer.SendAsync(new ProducerRecord<string, string>("orders", partition, null, "key", "value"))));
+}
