@@ -174,6 +174,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     public Task GrowAsync(MemoryLease lease, long bytes, CancellationToken cancellation)
     {
         LinkedListNode<Waiter> place;
+        long progress;
         lock (_gate)
         {
             if (!lease.IsDisposed && _shares.Fits(lease.Owner, lease.Use, bytes, lease.Bytes, canWait: true))
@@ -190,9 +191,10 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
             _waits++;
             NoteShortage(lease, bytes, isRefused: false);
             place = _waiting.AddLast(new Waiter(lease, bytes, new Completion(threads)));
+            progress = Volatile.Read(ref _progress);
         }
 
-        return WaitAsync(place, cancellation);
+        return WaitAsync(place, progress, cancellation);
     }
 
     /// <summary>For <see cref="MemoryLease"/>.</summary>
@@ -221,7 +223,8 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
         }
     }
 
-    private async Task WaitAsync(LinkedListNode<Waiter> place, CancellationToken cancellation)
+    /// <summary>The progress is read along with each note of the shortage, because peers are checked only for a while after that.</summary>
+    private async Task WaitAsync(LinkedListNode<Waiter> place, long progress, CancellationToken cancellation)
     {
         (MemoryLease lease, long bytes, Completion granted) = place.Value;
 
@@ -230,7 +233,6 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
             or { Use: MemoryUse.ZooKeeper };
         while (true)
         {
-            long progress = Volatile.Read(ref _progress);
             await granted.Task.WaitAsync(MaxWait, time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             lock (_gate)
             {
@@ -248,6 +250,7 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
                 }
 
                 NoteShortage(lease, bytes, isRefused: false);
+                progress = Volatile.Read(ref _progress);
             }
         }
     }
