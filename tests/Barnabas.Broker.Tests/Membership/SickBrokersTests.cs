@@ -53,11 +53,13 @@ public sealed class SickBrokersTests
     }
 
     [Fact]
-    public void A_broker_is_not_compared_with_idle_ones()
+    public void A_broker_is_compared_with_idle_ones_only_if_it_hangs()
     {
         Vitals idle = Well with { WriteMs = Vitals.Unknown };
         Run(30, idle, idle, Slow);
         Assert.Empty(_brokers.All);
+        Run(3, idle, idle, Well with { WriteMs = 2000 });
+        Assert.Equal(3, Assert.Single(_brokers.All).Id);
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Testing;
 using Barnabas.Tools.Tests.Monitoring;
+using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Status;
 
@@ -10,6 +11,8 @@ namespace Barnabas.Tools.Tests.Status;
 public sealed class SickBrokerTests
 {
     private const string Bypass = "barnabas.sick.brokers.bypass.enable";
+
+    private readonly TaskCompletionSource _repaired = new();
 
     [Fact]
     public async Task Writes_go_on_without_a_broker_whose_disk_hangs_and_it_leads_again_afterwards()
@@ -21,7 +24,7 @@ public sealed class SickBrokerTests
         await using var producer = cluster.CreateProducer<string, string>();
         await WriteEverywhereAsync(producer);
 
-        sick.Disk.Stall();
+        sick.Disk.OnWrite = _repaired.Task.Wait;
         try
         {
             await WriteEverywhereAsync(producer);
@@ -40,7 +43,7 @@ public sealed class SickBrokerTests
         }
         finally
         {
-            sick.Disk.Resume();
+            _repaired.SetResult();
         }
 
         await Until.ReachedAsync("the broker leads again", async () =>
@@ -61,7 +64,7 @@ public sealed class SickBrokerTests
         await WriteEverywhereAsync(producer);
         using var scraper = new Scraper(well.Broker);
 
-        sick.Disk.Stall();
+        sick.Disk.OnWrite = _repaired.Task.Wait;
         try
         {
             await WriteEverywhereAsync(producer);
@@ -71,7 +74,7 @@ public sealed class SickBrokerTests
         }
         finally
         {
-            sick.Disk.Resume();
+            _repaired.SetResult();
         }
 
         await person.SeesNoProblemAsync();

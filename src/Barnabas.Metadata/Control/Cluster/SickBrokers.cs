@@ -18,6 +18,9 @@ internal sealed class SickBrokers(BrokerSessions sessions)
     /// <summary>How many times slower than most other brokers a broker has to be.</summary>
     public const int Factor = 4;
 
+    /// <summary>From this delay on, a broker is also compared with idle ones. The followers of a leader that hangs are idle.</summary>
+    public const int HungMs = 1000;
+
     /// <summary>A longer gap between reviews means that the controller itself was paused, and may have missed heartbeats.</summary>
     private const long MaxReviewGapMs = 1500;
 
@@ -115,7 +118,7 @@ internal sealed class SickBrokers(BrokerSessions sessions)
             [
                 .. from other in _charts
                    let figure = figureOf(other.Value.Vitals)
-                   where other.Key != id && cluster.IsActive(other.Key) && figure != Vitals.Unknown
+                   where other.Key != id && cluster.IsActive(other.Key) && (figure != Vitals.Unknown || own >= HungMs)
                    select figure,
             ];
             if (2 * others.Count(figure => (long)Factor * figure <= own) > others.Length)
