@@ -77,7 +77,7 @@ internal sealed class QuorumMetadata : INodeMetadata
             {
                 QuorumNodeIds = voters,
                 LocalIncarnation = incarnation,
-                BypassesSickBrokers = () => current.Value.Get(ReplicationConfigs.BypassSickBrokers),
+                BypassesSickBrokers = () => current.Value.Get(ReplicationConfigs.SickBrokersBypassEnable),
             },
             new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },
             random);

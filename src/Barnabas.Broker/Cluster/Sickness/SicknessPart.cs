@@ -49,7 +49,7 @@ internal sealed class SicknessPart : BackgroundPart
     }
 
     /// <summary>With fewer brokers, no partition has a replica to spare.</summary>
-    private bool IsActive => _node.Current.Value.Get(ReplicationConfigs.BypassSickBrokers)
+    private bool IsActive => _node.Current.Value.Get(ReplicationConfigs.SickBrokersBypassEnable)
         && _metadata.Image().Cluster.Brokers.Count > SpareReplicas.MinRemaining;
 
     public override Task StartAsync(CancellationToken cancellation)

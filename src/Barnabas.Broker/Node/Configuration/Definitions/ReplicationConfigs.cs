@@ -24,7 +24,7 @@ internal static class ReplicationConfigs
         Theme.Boolean("eligible.leader.replicas.enable", High).Default(false).Only39()
             .Doc("Keep a set of replicas that may become leader when the ISR is empty.");
 
-    public static readonly ConfigKey<bool> BypassSickBrokers =
+    public static readonly ConfigKey<bool> SickBrokersBypassEnable =
         Theme.Boolean("barnabas.sick.brokers.bypass.enable", Medium, ClusterWide).Default(true).Internal().ActedOn()
             .Doc("Take a slow or hung broker out of the ISRs that can spare it, and move its leaderships, within seconds.");
 
