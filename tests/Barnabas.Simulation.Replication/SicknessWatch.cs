@@ -25,7 +25,7 @@ internal sealed class SicknessWatch(SimulatedBroker broker, SimulatedCluster clu
                 Links.Clear();
             }
 
-            Links.Review(checks, nowMs, _signs.WasPaused);
+            Links.Review(checks, table, nowMs, _signs.WasPaused);
             Start();
         });
     }

@@ -9,7 +9,8 @@ internal sealed class Probation
     public const long FirstMs = 10_000;
     public const long MaxMs = 600_000;
 
-    private const long RelapsesForgottenAfterMs = 3_600_000;
+    /// <summary>So that rare hiccups do not add up.</summary>
+    private const long HalvedAfterMs = 300_000;
 
     private long _lengthMs;
 
@@ -23,7 +24,8 @@ internal sealed class Probation
     {
         if (!IsRunning(nowMs))
         {
-            _lengthMs = nowMs - EndMs >= RelapsesForgottenAfterMs ? FirstMs : Math.Min(2 * _lengthMs, MaxMs);
+            int halvings = (int)Math.Min((nowMs - EndMs) / HalvedAfterMs, 32);
+            _lengthMs = Math.Clamp((2 * _lengthMs) >> halvings, FirstMs, MaxMs);
         }
 
         EndMs = nowMs + _lengthMs;

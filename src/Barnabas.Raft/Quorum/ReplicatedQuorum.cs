@@ -45,6 +45,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private long _flushed;
     private volatile QuorumDescription _description;
 
+    /// <summary>A leader's announcement that is waiting for the loop.</summary>
+    private BeginEpochRequest? _announced;
+
     /// <summary>The in-flight requests that announce this node's resignation.</summary>
     private List<Task>? _resignations;
 
@@ -73,6 +76,22 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     /// The leader as reported to the listener. This node is not reported until it has committed a record of its own epoch, and with it all earlier ones.
     /// </summary>
     public LeaderAndEpoch Leader => _description.Leader;
+
+    /// <summary>Raised on the thread of the request when a later leader announces itself, even if the loop hangs.</summary>
+    public event Action? LeaderAnnounced;
+
+    /// <summary>Where to find the active controller. Unlike <see cref="Leader"/>, this advances while the loop waits for a disk. Thread-safe.</summary>
+    public (int Id, NodeAddress? Address) LatestLeader
+    {
+        get
+        {
+            BeginEpochRequest? announced = Volatile.Read(ref _announced);
+            LeaderAndEpoch leader = Leader;
+            return announced?.Epoch > leader.Epoch
+                ? (announced.LeaderId, AddressOf(announced.LeaderId) ?? announced.LeaderAddress)
+                : (leader.LeaderId, AddressOf(leader.LeaderId));
+        }
+    }
 
     public long NextOffset => _log.EndOffset;
 
@@ -190,14 +209,22 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     public Task<QuorumResponse> AskAsync(QuorumRequest request)
     {
         var asked = new InboundCall(request, new(_options.Threads));
+        var begin = request as BeginEpochRequest;
+        if (begin?.Epoch > Leader.Epoch && begin.LeaderId != _options.Node.Id)
+        {
+            Volatile.Write(ref _announced, begin);
+            LeaderAnnounced?.Invoke();
+        }
+
         _post(() =>
         {
-            if (request is BeginEpochRequest begin)
+            if (begin is not null)
             {
                 _addresses.Learn(begin.LeaderId, begin.LeaderAddress);
             }
 
             Drive((machine, now) => machine.OnRequest(now, asked, request));
+            Interlocked.CompareExchange(ref _announced, null, begin);
         });
         return asked.Response.Task;
     }

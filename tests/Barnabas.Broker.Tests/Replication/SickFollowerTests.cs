@@ -123,6 +123,30 @@ public sealed class SickFollowerTests
         Assert.Equal([1, 2], Isr());
     }
 
+    [Fact]
+    public void The_verdict_of_the_controller_also_takes_a_follower_out_of_an_idle_partition()
+    {
+        Run(2000, third: 1);
+        _links.OnReported([new SickBroker(3, _epochs[3], Symptom.Silent, 2000)], _now);
+        Fetch(2);
+        Assert.Equal([1, 2, 3], Isr());
+
+        _links.Review(_checks, new PartitionTable(), _now, wasPaused: false);
+        Fetch(2);
+        Assert.Equal([1, 2], Isr());
+    }
+
+    [Fact]
+    public void No_commit_waits_for_a_follower_that_has_fallen_behind_during_its_probation()
+    {
+        Run(2000, third: 1);
+        Run(1000, third: Never);
+        Run(5000, third: 1);
+        Run(7000, third: Never);
+        Assert.Null(_links.Find(3));
+        Assert.Equal(_leader.End, _committed);
+    }
+
     private int[] Isr() => [.. _leader.Isr];
 
     private long? ActiveEpochOf(int brokerId) => _epochs.TryGetValue(brokerId, out long epoch) ? epoch : null;
@@ -155,7 +179,7 @@ public sealed class SickFollowerTests
 
             _now = began + RoundMs;
             _leader.SampleFollowers(_now);
-            _links.Review(_checks, _now, wasPaused: false);
+            _links.Review(_checks, new PartitionTable(), _now, wasPaused: false);
         }
     }
 

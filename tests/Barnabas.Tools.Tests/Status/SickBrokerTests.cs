@@ -14,11 +14,13 @@ public sealed class SickBrokerTests
 
     private readonly TaskCompletionSource _repaired = new();
 
-    [Fact]
-    public async Task Writes_go_on_without_a_broker_whose_disk_hangs_and_it_leads_again_afterwards()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Writes_go_on_without_a_broker_whose_disk_hangs_and_it_leads_again_afterwards(bool isController)
     {
         await using var cluster = await StartAsync();
-        var (sick, well) = await CreateTopicAsync(cluster);
+        var (sick, well) = await CreateTopicAsync(cluster, isController);
         var person = new OnCall(well.Address);
         using var scraper = new Scraper(well.Broker);
         await using var producer = cluster.CreateProducer<string, string>();
@@ -58,7 +60,7 @@ public sealed class SickBrokerTests
     public async Task The_setting_ends_the_bypass_without_a_restart()
     {
         await using var cluster = await StartAsync();
-        var (sick, well) = await CreateTopicAsync(cluster);
+        var (sick, well) = await CreateTopicAsync(cluster, isController: false);
         var person = new OnCall(well.Address);
         await using var producer = cluster.CreateProducer<string, string>();
         await WriteEverywhereAsync(producer);
@@ -93,12 +95,13 @@ public sealed class SickBrokerTests
         },
     });
 
-    /// <summary>The first node leads partition 0, and the second partition 1. The second is the active controller.</summary>
-    private static async Task<(KafkaNode Sick, KafkaNode Well)> CreateTopicAsync(KafkaCluster cluster)
+    /// <summary>The first node leads partition 0, and the second partition 1. One of them is the active controller.</summary>
+    private static async Task<(KafkaNode Sick, KafkaNode Well)> CreateTopicAsync(KafkaCluster cluster, bool isController)
     {
-        int well = (await cluster.Admin.DescribeMetadataQuorumAsync()).LeaderId;
-        int sick = (well % 3) + 1;
-        int third = (sick % 3) + 1;
+        int controller = (await cluster.Admin.DescribeMetadataQuorumAsync()).LeaderId;
+        int other = (controller % 3) + 1;
+        int third = (other % 3) + 1;
+        var (sick, well) = isController ? (controller, other) : (other, controller);
         await new OnCall(cluster.BootstrapServers).RunAsync($"topics --create --topic orders --replica-assignment {sick}:{well}:{third},{well}:{sick}:{third}");
         return (cluster.Node(sick), cluster.Node(well));
     }

@@ -132,8 +132,10 @@ internal sealed class QuorumMetadata : INodeMetadata
         LocalController = Local(() => AwaitAppliedAsync(isBrief: true));
         var own = Local(() => AwaitAppliedAsync(isBrief: false));
         var self = new LocalReplica(identity.ClusterId, identity.NodeId);
-        ActiveController = new NearestController(
-            own, new RemoteController(_member.Controllers, Applied, options.Time), () => _member.Quorum.Leader.IsLeader(identity.NodeId));
+        var nearest = new NearestController(
+            own, new RemoteController(_member.Controllers, Applied, options.Time), () => _member.Quorum.LatestLeader.Id == identity.NodeId);
+        _member.Quorum.LeaderAnnounced += nearest.OnReplaced;
+        ActiveController = nearest;
         if (_registration is not null)
         {
             Loop.Subscribe(new ControllerRegistrationWatch(_registration, ActiveController, tasks, _logger));

@@ -46,6 +46,9 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     /// <summary>Whether a reassignment is adding the replica.</summary>
     public bool IsAdding { get; set; }
 
+    /// <summary>Whether it has been outside the ISR since its broker was sick.</summary>
+    public bool IsBypassed { get; set; }
+
     public ref CopyDelay Delay => ref _delay;
 
     /// <summary>When the follower last had everything that the leader had at that time.</summary>

@@ -14,7 +14,7 @@ internal sealed class FollowerLinks(Func<int, long?> activeEpochOf)
     private volatile ImmutableSortedDictionary<int, SickBroker> _sick = ImmutableSortedDictionary<int, SickBroker>.Empty;
     private Report? _report;
 
-    /// <summary>The running brokers that are sick or on probation, by id. This broker may be among them.</summary>
+    /// <summary>The brokers that are sick or on probation, by id. This broker and fenced ones may be among them.</summary>
     public ImmutableSortedDictionary<int, SickBroker> Sick => _sick;
 
     public SickBroker? Find(int brokerId) => _sick.TryGetValue(brokerId, out SickBroker? sick) ? sick : null;
@@ -23,36 +23,21 @@ internal sealed class FollowerLinks(Func<int, long?> activeEpochOf)
     public void OnReported(IReadOnlyList<SickBroker> sick, long nowMs) => Volatile.Write(ref _report, new Report(sick, nowMs));
 
     /// <summary>Returns the link to a running broker, or null. A broker that has restarted begins with a clean record.</summary>
-    public FollowerLink? To(int brokerId)
+    public FollowerLink? To(int brokerId) => activeEpochOf(brokerId) is { } epoch ? To(brokerId, epoch) : null;
+
+    /// <summary>Samples the busy partitions, judges the links, and lets the partitions act on new verdicts.</summary>
+    public void Review(FollowerChecks checks, PartitionTable table, long nowMs, bool wasPaused)
     {
-        if (activeEpochOf(brokerId) is not { } epoch)
-        {
-            return null;
-        }
-
-        if (!_links.TryGetValue(brokerId, out FollowerLink? link) || link.Epoch != epoch)
-        {
-            link = new FollowerLink(brokerId, epoch);
-            _links[brokerId] = link;
-        }
-
-        return link;
-    }
-
-    /// <summary>Samples the busy partitions, judges the links, and lets those partitions act on the verdicts.</summary>
-    public void Review(FollowerChecks checks, long nowMs, bool wasPaused)
-    {
-        Partition[] busy = checks.Unsettled();
-        foreach (Partition partition in busy)
+        foreach (Partition partition in checks.Unsettled())
         {
             partition.SampleFollowers();
         }
 
         if (Interlocked.Exchange(ref _report, null) is { } report)
         {
-            foreach (SickBroker sick in report.Sick.Where(sick => activeEpochOf(sick.Id) == sick.Epoch))
+            foreach (SickBroker sick in report.Sick.Where(sick => !HasRestarted(sick.Id, sick.Epoch)))
             {
-                To(sick.Id)?.OnReported(sick, report.AtMs);
+                To(sick.Id, sick.Epoch).OnReported(sick, report.AtMs);
             }
         }
 
@@ -60,16 +45,17 @@ internal sealed class FollowerLinks(Func<int, long?> activeEpochOf)
         foreach (var (id, link) in _links)
         {
             link.Judge(nowMs, wasPaused);
-            if (link.Verdict is { } verdict && activeEpochOf(id) == link.Epoch)
+            if (link.Verdict is { } verdict && !HasRestarted(id, link.Epoch))
             {
                 verdicts = verdicts.Add(id, verdict);
             }
         }
 
         // From then on, each fetch makes its partition look at the verdicts.
-        bool hasNewSymptom = verdicts.Values.Any(verdict => !verdict.IsRecovering && Find(verdict.Id) is not { IsRecovering: false });
+        bool hasNewSymptom = verdicts.Values.Any(
+            verdict => !verdict.IsRecovering && !(Find(verdict.Id) is { IsRecovering: false } known && known.Symptom == verdict.Symptom));
         _sick = verdicts;
-        foreach (Partition partition in hasNewSymptom ? busy : [])
+        foreach (Partition partition in hasNewSymptom ? table.Topics.SelectMany(static topic => topic.Hosted) : [])
         {
             partition.OnFollowerSick();
         }
@@ -80,6 +66,19 @@ internal sealed class FollowerLinks(Func<int, long?> activeEpochOf)
     {
         _links.Clear();
         _sick = ImmutableSortedDictionary<int, SickBroker>.Empty;
+    }
+
+    private bool HasRestarted(int brokerId, long epoch) => activeEpochOf(brokerId) is { } active && active != epoch;
+
+    private FollowerLink To(int brokerId, long epoch)
+    {
+        if (!_links.TryGetValue(brokerId, out FollowerLink? link) || link.Epoch != epoch)
+        {
+            link = new FollowerLink(brokerId, epoch);
+            _links[brokerId] = link;
+        }
+
+        return link;
     }
 
     private sealed record Report(IReadOnlyList<SickBroker> Sick, long AtMs);

@@ -145,6 +145,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
 
         follower.OnFetch(fetch, leaderEnd, nowMs);
         follower.Delay.Update(follower.End, End, nowMs);
+        follower.IsBypassed = !_isr.Contains(follower.BrokerId) && (follower.IsBypassed || Sickness?.Links.Find(follower.BrokerId) is not null);
         return true;
     }
 
@@ -164,7 +165,8 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         {
             if (follower.End < end
                 && (_isr.Contains(follower.BrokerId) || _proposedIsr.Contains(follower.BrokerId)
-                    || (follower.IsCaughtUp(End, nowMs, maxLagMs) && IsEligible(follower, activeEpochOf))))
+                    || (follower.IsCaughtUp(End, nowMs, follower.IsBypassed ? Math.Min(maxLagMs, SickFollowers.MaxReturnLagMs) : maxLagMs)
+                        && IsEligible(follower, activeEpochOf))))
             {
                 end = follower.End;
             }
@@ -319,7 +321,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
 
         foreach (var follower in _followers)
         {
-            if (Sickness?.HoldsUp(this, follower, next) == true)
+            if (Sickness?.MustLeave(this, follower, next) == true)
             {
                 next = next.Remove(follower.BrokerId);
             }

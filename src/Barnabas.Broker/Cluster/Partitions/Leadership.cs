@@ -307,6 +307,15 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
+    /// <summary>A follower that is only out because it was sick has to return as soon as it can.</summary>
+    public bool IsExemptFromThrottle(int brokerId)
+    {
+        lock (_gate)
+        {
+            return _leading is { } leading && (leading.Isr.Contains(brokerId) || leading.Find(brokerId) is { IsBypassed: true, IsAdding: false });
+        }
+    }
+
     /// <inheritdoc cref="Partition.HasSuccessor"/>
     public bool HasSuccessor()
     {

@@ -283,7 +283,7 @@ public sealed partial class Partition
     internal bool IsThrottled => _context.Throttle.Covers(Id);
 
     /// <summary>Whether a follower currently gets no records because the throttle is exceeded. In-sync replicas are never throttled.</summary>
-    internal bool HoldsUp(int brokerId) => _context.Throttle.DelayMs() > 0 && !_leadership.IsInSync(brokerId);
+    internal bool HoldsUp(int brokerId) => _context.Throttle.DelayMs() > 0 && !_leadership.IsExemptFromThrottle(brokerId);
 
     /// <inheritdoc cref="Leadership.IsInSync"/>
     internal bool IsInSync(int brokerId) => _leadership.IsInSync(brokerId);

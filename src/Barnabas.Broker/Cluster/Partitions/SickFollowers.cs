@@ -6,6 +6,9 @@ namespace Barnabas.Broker.Partitions;
 /// <summary>Applies the verdicts of <see cref="FollowerLinks"/> to the followers of a partition. Called under the partition's lock.</summary>
 internal sealed class SickFollowers(int brokerId, FollowerLinks links, Func<int, string?> rackOf)
 {
+    /// <summary>Commits wait at most this long for a follower that is returning after a sickness, and has fallen behind again.</summary>
+    public const long MaxReturnLagMs = 2000;
+
     private readonly Func<int, bool> _isTrusted = member => links.Find(member) is null;
 
     public FollowerLinks Links => links;
@@ -14,9 +17,13 @@ internal sealed class SickFollowers(int brokerId, FollowerLinks links, Func<int,
     public bool IsOnProbation(LeaderState leader, Follower follower) =>
         links.Find(follower.BrokerId) is not null && SpareReplicas.Suffice(leader.Isr, follower.BrokerId, leader.MinInSync, _isTrusted, rackOf);
 
-    /// <summary>Whether records wait for a sick member of an ISR, although enough others have them.</summary>
-    public bool HoldsUp(LeaderState leader, Follower follower, ImmutableArray<int> isr) =>
-        follower.End < leader.End && links.Find(follower.BrokerId) is { IsRecovering: false } && OthersAreAhead(leader, follower, isr);
+    /// <summary>
+    /// Whether a sick member has to leave an ISR. On the controller's verdict it also leaves idle partitions, because each of
+    /// their next records would wait for a change of the ISR.
+    /// </summary>
+    public bool MustLeave(LeaderState leader, Follower follower, ImmutableArray<int> isr) =>
+        links.Find(follower.BrokerId) is { IsRecovering: false } sick && isr.Contains(follower.BrokerId)
+        && OthersHaveReached(sick.Symptom == Symptom.SlowCopies ? follower.End + 1 : follower.End, leader, follower, isr);
 
     /// <summary>Passes the followers' delays to their links.</summary>
     public void Sample(LeaderState leader, ReadOnlySpan<Follower> followers, long nowMs)
@@ -60,11 +67,10 @@ internal sealed class SickFollowers(int brokerId, FollowerLinks links, Func<int,
         return quickestMs;
     }
 
-    private bool OthersAreAhead(LeaderState leader, Follower follower, ImmutableArray<int> isr) =>
-        isr.Contains(follower.BrokerId) && SpareReplicas.Suffice(
-            isr,
-            follower.BrokerId,
-            leader.MinInSync,
-            member => _isTrusted(member) && (member == brokerId || leader.Find(member)?.End > follower.End),
-            rackOf);
+    private bool OthersHaveReached(long end, LeaderState leader, Follower follower, ImmutableArray<int> isr) => SpareReplicas.Suffice(
+        isr,
+        follower.BrokerId,
+        leader.MinInSync,
+        member => _isTrusted(member) && (member == brokerId || leader.Find(member)?.End >= Math.Max(end, 0)),
+        rackOf);
 }

@@ -133,7 +133,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
 
     /// <summary>The channel to the active controller, wherever it is.</summary>
     public IControllerChannel Controllers =>
-        new ControllerChannel(_controllerLinks, ActiveController, _patience, _threads, _time) { Forwarding = _forwardingLinks };
+        new ControllerChannel(_controllerLinks, () => Quorum.LatestLeader, _patience, _threads, _time) { Forwarding = _forwardingLinks };
 
     /// <summary>For a node that is about to stop: see <see cref="StoppedVotersWatch.WhenVacantAsync"/>.</summary>
     public Task WhenVacantAsync(CancellationToken cancellation)
@@ -177,12 +177,6 @@ internal sealed partial class QuorumMember : IAsyncDisposable
         {
             LogNamesNoOthers(logger);
         }
-    }
-
-    private (int Id, NodeAddress? Address) ActiveController()
-    {
-        int leader = Quorum.Leader.LeaderId;
-        return (leader, Quorum.AddressOf(leader));
     }
 
     /// <summary>Opening the log may complete a copy that a crash has interrupted.</summary>

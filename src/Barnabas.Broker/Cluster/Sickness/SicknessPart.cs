@@ -10,6 +10,7 @@ using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Sickness;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Serving;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk.Watching;
 using Microsoft.Extensions.Logging;
 
@@ -73,7 +74,7 @@ internal sealed class SicknessPart : BackgroundPart
                 await Tasks.DelayAsync(TimeSpan.FromMilliseconds(signs.WaitMs)).ConfigureAwait(false);
                 long nowMs = _node.Time.MonotonicMs;
                 _vitals = new StrongBox<Vitals>(Sample(signs, nowMs, nowMs - beganMs));
-                links.Review(_replication.Checks, nowMs, signs.WasPaused);
+                links.Review(_replication.Checks, _replication.Partitions, nowMs, signs.WasPaused);
                 _report.Update(links.Sick);
             }
 
@@ -90,12 +91,23 @@ internal sealed class SicknessPart : BackgroundPart
         long? flushMs = null;
         foreach (DiskActivity disk in _disks.Directories)
         {
+            if (IsHandedOver(disk))
+            {
+                continue;
+            }
+
+            // No append begins while another kind of write hangs.
+            writeMs = Longer(writeMs, disk is { WritesHang: true, Stall: { } stall } ? TimeSpan.FromSeconds(stall.Seconds) : null);
             writeMs = Longer(Longer(writeMs, disk.Pace.TakeSample()), disk.CopyPace.TakeSample());
             flushMs = Longer(flushMs, disk.FlushPace.TakeSample());
         }
 
         return signs.Sample(nowMs, waitedMs, writeMs, flushMs);
     }
+
+    /// <summary>By then the disk's replicas are withdrawn, and the broker's other disks can serve again.</summary>
+    private bool IsHandedOver(DiskActivity disk) => disk.Stall?.Seconds * 1000L >= _node.Configuration.LogDirFailureTimeoutMs
+        && _disks.Directories.Count > 1 && disk != _disks.Of(LogDirectory.FullPath(_node.Configuration.MetadataLogDir));
 
     private void OnNews(SicknessNews news)
     {

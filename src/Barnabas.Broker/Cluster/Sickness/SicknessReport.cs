@@ -13,12 +13,15 @@ internal sealed partial class SicknessReport(Func<MetadataImage> image, TimeProv
 {
     private volatile ImmutableSortedDictionary<int, Case> _cases = ImmutableSortedDictionary<int, Case>.Empty;
 
-    public void Update(ImmutableSortedDictionary<int, SickBroker> sick)
+    public void Update(ImmutableSortedDictionary<int, SickBroker> verdicts)
     {
-        if (sick.IsEmpty && _cases.IsEmpty)
+        if (verdicts.IsEmpty && _cases.IsEmpty)
         {
             return;
         }
+
+        // A fenced broker is reported as down.
+        var sick = verdicts.RemoveRange(verdicts.Keys.Where(id => !image().Cluster.IsActive(id)));
 
         foreach (SickBroker broker in sick.Values.Where(broker => !_cases.ContainsKey(broker.Id)))
         {

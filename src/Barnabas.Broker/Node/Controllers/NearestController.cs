@@ -10,7 +10,12 @@ namespace Barnabas.Broker.Controllers;
 /// </summary>
 internal sealed class NearestController(IClusterController local, IClusterController remote, Func<bool> isLocal) : IClusterController
 {
+    private volatile TaskCompletionSource? _replaced;
+
     private IClusterController Active => isLocal() ? local : remote;
+
+    /// <summary>Called when another node has become the active controller. The local one may hang, and never fail a heartbeat.</summary>
+    public void OnReplaced() => _replaced?.TrySetResult();
 
     public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request) => Active.CreateTopicsAsync(request);
 
@@ -28,7 +33,25 @@ internal sealed class NearestController(IClusterController local, IClusterContro
 
     public Task<BrokerRegistrationResponse> RegisterBrokerAsync(BrokerRegistrationRequest request) => Active.RegisterBrokerAsync(request);
 
-    public Task<BrokerHeartbeatResponse> HeartbeatAsync(BrokerHeartbeatRequest request) => Active.HeartbeatAsync(request);
+    public async Task<BrokerHeartbeatResponse> HeartbeatAsync(BrokerHeartbeatRequest request)
+    {
+        var replaced = new TaskCompletionSource();
+        _replaced = replaced;
+        if (isLocal())
+        {
+            Task<BrokerHeartbeatResponse> call = local.HeartbeatAsync(request);
+
+            // A failure of the local controller after its replacement is of no interest.
+            if (await Task.WhenAny(EndOfAsync(call), replaced.Task).ConfigureAwait(false) != replaced.Task)
+            {
+                return await call.ConfigureAwait(false);
+            }
+        }
+
+        return await remote.HeartbeatAsync(request).ConfigureAwait(false);
+
+        static async Task EndOfAsync(Task call) => await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     public Task<UnregisterBrokerResponse> UnregisterBrokerAsync(UnregisterBrokerRequest request) => Active.UnregisterBrokerAsync(request);
 

@@ -18,7 +18,7 @@ internal sealed class SicknessControl(ControllerOptions options, SickBrokers bro
     /// <summary>The offset of each broker's unfencing. A broker delays its heartbeats until it has applied that record.</summary>
     private readonly Dictionary<int, long> _unfencings = [];
 
-    /// <summary>The input of the last search for elections, which visits every partition.</summary>
+    /// <summary>The input of the last search for elections, if that found none. A search visits every partition.</summary>
     private (TopicsImage? Topics, int[] Sick, int[] Recovered) _searched = (null, [], []);
 
     /// <inheritdoc cref="SickBrokers.All"/>
@@ -60,7 +60,10 @@ internal sealed class SicknessControl(ControllerOptions options, SickBrokers bro
 
         if (vitals is not null && (unapplied.Count > 0 || Sick.Any()))
         {
-            var successions = unapplied.Take(SicknessField.MaxSuccessions).Select(static entry => entry.Succession);
+            // The records of an election may have failed to be appended.
+            var successions = unapplied.Select(static entry => entry.Succession)
+                .Where(one => image.Topics.Partition(one.TopicId, one.Partition)?.LeaderEpoch >= one.LeaderEpoch)
+                .Take(SicknessField.MaxSuccessions);
             response.UnknownTaggedFields = SicknessField.With(response.UnknownTaggedFields, new SicknessNews([.. Sick], [.. successions]));
         }
     }
@@ -81,10 +84,10 @@ internal sealed class SicknessControl(ControllerOptions options, SickBrokers bro
             : [];
         bool isSearched = ReferenceEquals(_searched.Topics, image.Topics)
             && _searched.Sick.SequenceEqual(sick) && _searched.Recovered.SequenceEqual(recovered);
-        _searched = (sick.Length + recovered.Length > 0 ? image.Topics : null, sick, recovered);
-        return isSearched || _searched.Topics is null
-            ? ControllerResults.Reply(false)
-            : ControllerResults.InBatches(Elect(image, sick, recovered, context.NextOffset), false);
+        bool hasWork = sick.Length + recovered.Length > 0;
+        List<VersionedRecord> records = hasWork && !isSearched ? Elect(image, sick, recovered, context.NextOffset) : [];
+        _searched = (hasWork && records.Count == 0 ? image.Topics : null, sick, recovered);
+        return ControllerResults.InBatches(records, false);
     }
 
     private List<VersionedRecord> Elect(MetadataImage image, int[] sick, int[] recovered, long nextOffset)
