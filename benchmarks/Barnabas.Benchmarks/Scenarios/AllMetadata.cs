@@ -24,4 +24,6 @@ internal sealed class AllMetadata : IScenario
     }
 
     public void TearDown() => _cluster.DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    public override string ToString() => Name;
 }

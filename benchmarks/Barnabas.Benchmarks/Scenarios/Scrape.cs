@@ -30,4 +30,6 @@ internal sealed class Scrape : IScenario
         _pages.Dispose();
         _cluster.DisposeAsync().AsTask().GetAwaiter().GetResult();
     }
+
+    public override string ToString() => Name;
 }
