@@ -37,6 +37,8 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
 
     private string Name => preview.Topic.Name;
 
+    private string Remedy => $"Run the command again, or give up with: barnabas topics set {Name} {MirrorSetting.Key}=default";
+
     /// <summary>Refuses what would fail later, while the topic is still untouched.</summary>
     public async Task CheckAsync(TopicGroups groups)
     {
@@ -72,6 +74,9 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
     /// <summary>Returns what the backup has of the deleted topic.</summary>
     public async Task<(TopicCopy Copy, TopicGroups Groups)> DeleteAsync()
     {
+        // A killed command can say nothing, and the producers' error only names a mirror.
+        run.Context.Error.WriteLine($"{Name} will refuse producers. If this command is killed before it deletes {Name}, "
+            + $"do not delete the topic yourself. {Remedy}");
         (TopicCopy, TopicGroups) saved;
         try
         {
@@ -109,7 +114,7 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
             throw Refusal("A transaction is open in the topic. Stop its producers, and run the command again when the transaction has ended.");
         }
 
-        run.Context.Error.WriteLine($"{Name} now refuses producers. Waiting for a restore point with its last records and offsets.");
+        run.Context.Error.WriteLine($"Waiting for a restore point with the last records and offsets of {Name}.");
         TopicCopy copy = await AwaitPointAsync().ConfigureAwait(false);
         TopicGroups groups = await copy.ReadGroupsAsync().ConfigureAwait(false);
         if (!AcceptsLoss && copy.Damage.Concat(groups.Damage).FirstOrDefault() is { } damage)
@@ -133,6 +138,11 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
         }
 
         await RequireStoppedAsync(groups).ConfigureAwait(false);
+        if (groups.Damage is [])
+        {
+            await RequireSavedOffsetsAsync(copy, groups).ConfigureAwait(false);
+        }
+
         long[] endsNow = await EndsAsync().ConfigureAwait(false);
         return endsNow.SequenceEqual(ends) ? (copy, groups) : throw Refusal("The topic has changed meanwhile. Run the command again.");
     }
@@ -230,6 +240,33 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
         }
     }
 
+    /// <summary>A consumer that assigns its own partitions commits without being a member, and the deletion would drop that commit.</summary>
+    private async Task RequireSavedOffsetsAsync(TopicCopy copy, TopicGroups groups)
+    {
+        TopicPartition[] partitions = [.. copy.Partitions.Select(saved => new TopicPartition(Name, saved.Partition))];
+        var wanted = (await admin.ListGroupsAsync(null, run.Cancellation).ConfigureAwait(false))
+            .Where(static group => group.Type != GroupType.Share && group.GroupId != MirrorProgress.Group)
+            .DistinctBy(static group => group.GroupId)
+            .ToDictionary(static group => group.GroupId, IReadOnlyCollection<TopicPartition>? (_) => partitions);
+        var committed = await admin.ListConsumerGroupOffsetsAsync(wanted, null, run.Cancellation).ConfigureAwait(false);
+        HashSet<OffsetOfGroup> savedOffsets = [.. groups.Consumers];
+        string[] moved =
+        [
+            .. from one in committed
+               where one.Value.Error?.Code != ErrorCode.GroupAuthorizationFailed
+               let offsets = one.Value.EnsureSuccess()
+               where copy.Partitions.Any(saved => offsets[partitions[saved.Partition]].EnsureSuccess() is { Offset: >= 0 } live
+                   && !savedOffsets.Contains(
+                       new OffsetOfGroup(one.Key, saved.Partition, Math.Clamp(live.Offset, saved.Start, saved.End), live.Metadata)))
+               select one.Key,
+        ];
+        if (moved.Length > 0)
+        {
+            throw Refusal("These groups have committed offsets meanwhile. Stop their consumers, and run the command again: "
+                + $"{string.Join(", ", moved.Order(StringComparer.Ordinal))}.");
+        }
+    }
+
     private async Task ReleaseAsync()
     {
         try
@@ -238,8 +275,7 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
         }
         catch (KafkaException failure)
         {
-            run.Context.Error.WriteLine($"{Name} may still refuse producers. {failure.Message} "
-                + $"Run the command again, or give up with: barnabas topics set {Name} {MirrorSetting.Key}=default");
+            run.Context.Error.WriteLine($"{Name} may still refuse producers. {failure.Message} {Remedy}");
         }
     }
 

@@ -1,4 +1,5 @@
 using Barnabas.Client;
+using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Tools.Tests.Running;
@@ -132,12 +133,62 @@ public sealed class JoinedRestoreTests
         await SetAsync(site, $"barnabas.mirror={fence.AsOriginalIf(true)}");
         await site.NextPointAsync();
         Assert.DoesNotContain("Delete it", (await RestoreAsync(site, "")).Failed().Error);
-        (await RestoreAsync(site, "--since start --yes")).Succeeded();
+        Assert.Contains("topics set orders barnabas.mirror=default", (await RestoreAsync(site, "--since start --yes")).Succeeded().Error);
 
         // The topic is now another one, so the same command never replaces it with the old records.
         await LostCluster.SendAsync(producer, Orders, "a2");
         Assert.Contains("never overwrites", (await RestoreAsync(site, "--since start --yes")).Failed().Error);
         Assert.Equal([(0, "a0"), (1, "a1"), (2, "a2")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task A_topic_is_not_replaced_while_a_group_without_members_commits()
+    {
+        await using var site = await LostCluster.StartAsync(1, ("barnabas.remote.storage.backup.interval.ms", "500"));
+        await using var producer = await FillAsync(site, "a0", "a1");
+        int commits = 0;
+        await CommitAsync();
+
+        Task<ToolResult> restore = Task.Run(() => RestoreAsync(site, "--since start --yes"));
+        while (!restore.IsCompleted)
+        {
+            await CommitAsync();
+        }
+
+        Assert.Matches("committed offsets meanwhile.*: job", (await restore).Failed().Error);
+        (await RestoreAsync(site, "--since start --yes")).Succeeded();
+        Assert.Equal($"{commits}", (await site.Kafka.Admin.ListConsumerGroupOffsetsAsync("job"))[Orders].Value?.Metadata);
+
+        async Task CommitAsync()
+        {
+            Dictionary<TopicPartition, OffsetAndMetadata> offsets = new() { [Orders] = new OffsetAndMetadata(1, $"{++commits}") };
+            (await site.Kafka.Admin.AlterConsumerGroupOffsetsAsync("job", offsets)).EnsureSuccess();
+        }
+    }
+
+    [Fact]
+    public async Task A_repeated_restore_never_takes_the_incomplete_topic_for_the_original()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await using var producer = await FillAsync(site, "a0");
+        string cluster = (await site.Kafka.Admin.DescribeClusterAsync()).ClusterId!;
+        var filling = new Protocol.Copying.MirrorSetting("backup", cluster, site.Kafka.Broker.Image.Topics.Find("orders")!.Id);
+        await DeleteAsync();
+        await site.Kafka.CreateTopicAsync("orders", 1, ("barnabas.mirror", $"{filling}"));
+        await site.NextPointAsync(count: 2);
+        long later = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        await DeleteAsync();
+
+        Assert.Contains("Choose a time before that restore began", (await RestoreAsync(site, $"--since {later}")).Failed().Error);
+
+        (await RestoreAsync(site, "--since start")).Succeeded();
+        Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
+
+        async Task DeleteAsync()
+        {
+            (await OurTool.RunAsync("topics", $"delete orders --yes --bootstrap-server {site.Kafka.BootstrapServers}")).Succeeded();
+            await Poll.UntilAsync("the deletion", LostCluster.Bound, () => site.Kafka.Broker.Image.Topics.Find("orders") is null);
+        }
     }
 
     [Fact]

@@ -5,7 +5,12 @@ using Barnabas.Storage.Tiering.Stores;
 namespace Barnabas.Broker.Restoring;
 
 /// <summary>What one restore point has of a topic. The copies are keyed by their partitions.</summary>
-internal sealed record TopicState(KeptPoint Kept, SavedTopic Topic, TopicLimits Limits, IReadOnlyDictionary<int, LogCopy> Copies);
+internal sealed record TopicState(KeptPoint Kept, SavedTopic Topic, TopicLimits Limits, IReadOnlyDictionary<int, LogCopy> Copies)
+{
+    /// <summary>Whether a restore was still filling the topic.</summary>
+    public bool IsIncomplete =>
+        MirrorSetting.Parse(Topic.Settings.GetValueOrDefault(MirrorSetting.Key)) is { SourceCluster: MirrorSetting.Backup, IsOriginal: false };
+}
 
 /// <summary>One topic in a run of restore points. Immutable.</summary>
 /// <param name="Points">All points of the backup.</param>
@@ -29,7 +34,7 @@ internal sealed record TopicHistory(PointHistory Points, IReadOnlyList<TopicStat
 
     /// <summary>
     /// Reads the newest consistent point at or before a time, and all later ones. If several topics have had the name since, it is the
-    /// history of the first.
+    /// history of the first. A topic that a restore never finished does not count.
     /// </summary>
     /// <exception cref="RestoreException">None of these points has such a topic.</exception>
     public static async Task<TopicHistory> SinceAsync(PointHistory points, string name, long timeMs, CancellationToken cancellation)
@@ -43,7 +48,16 @@ internal sealed record TopicHistory(PointHistory Points, IReadOnlyList<TopicStat
             throw new RestoreException([reason, .. all.Unreadable]);
         }
 
-        return all.Of(all.States.FirstOrDefault(static state => state.Kept.IsWhole, all.States[^1]).Topic.Id);
+        HashSet<Guid> finished = [.. all.States.Where(static state => !state.IsIncomplete).Select(static state => state.Topic.Id)];
+        List<TopicState> states = [.. all.States.Where(state => finished.Contains(state.Topic.Id))];
+        if (states.Count == 0)
+        {
+            string reason = $"Since that time, the backup only has a topic {name} that a restore has not finished. "
+                + "Choose a time before that restore began.";
+            throw new RestoreException([reason, .. all.Unreadable]);
+        }
+
+        return all.Of(states.FirstOrDefault(static state => state.Kept.IsWhole, states[^1]).Topic.Id);
     }
 
     /// <summary>Reads the points of a topic up to one of them.</summary>
