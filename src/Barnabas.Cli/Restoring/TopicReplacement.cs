@@ -68,6 +68,7 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
             created.EnsureSuccess();
         }
 
+        await RequireBrokersAsync().ConfigureAwait(false);
         await RequireStoppedAsync(groups).ConfigureAwait(false);
     }
 
@@ -143,6 +144,7 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
             await RequireSavedOffsetsAsync(copy, groups).ConfigureAwait(false);
         }
 
+        await RequireBrokersAsync().ConfigureAwait(false);
         long[] endsNow = await EndsAsync().ConfigureAwait(false);
         return endsNow.SequenceEqual(ends) ? (copy, groups) : throw Refusal("The topic has changed meanwhile. Run the command again.");
     }
@@ -221,6 +223,17 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
         var offsets = await admin.ListOffsetsAsync(partitions.ToDictionary(static id => id, _ => which), options, run.Cancellation)
             .ConfigureAwait(false);
         return [.. partitions.Select(id => offsets[id].Value.Offset)];
+    }
+
+    /// <summary>The new topic would keep fewer replicas for good.</summary>
+    private async Task RequireBrokersAsync()
+    {
+        int running = (await admin.DescribeClusterAsync(null, run.Cancellation).ConfigureAwait(false)).Nodes.Length;
+        int replicas = preview.Topic.Partitions[0].Replicas.Count;
+        if (running < replicas)
+        {
+            throw Refusal($"The topic has {replicas} replicas, but not as many brokers are running. Start the missing brokers, or use --as.");
+        }
     }
 
     /// <summary>A running consumer would lose its position while the topic is refilled, and its group's offsets cannot be set.</summary>

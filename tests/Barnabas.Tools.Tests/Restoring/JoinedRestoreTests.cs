@@ -167,6 +167,19 @@ public sealed class JoinedRestoreTests
     }
 
     [Fact]
+    public async Task A_topic_is_not_replaced_by_one_with_fewer_replicas()
+    {
+        await using var site = await LostCluster.StartAsync(3);
+        await using var producer = await FillAsync(site, "a0");
+        await site.Kafka.Node(3).StopAsync();
+        await Poll.UntilAsync("the broker is gone", LostCluster.Bound, () => site.Kafka.Nodes.Take(2).All(
+            static node => node.Broker.Image.Cluster.Broker(3) is { Fenced: true }));
+
+        Assert.Contains("Start the missing brokers", (await RestoreAsync(site, "--since start --yes")).Failed().Error);
+        Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
     public async Task A_repeated_restore_never_takes_the_incomplete_topic_for_the_original()
     {
         await using var site = await LostCluster.StartAsync(1);
