@@ -99,6 +99,9 @@ public sealed class ClusterClient : IAsyncDisposable
     /// <inheritdoc cref="SilentBrokers.WatchLeader"/>
     internal IDisposable? WatchLeader(int broker, ClusterView view, long heldMs = 0) => _silent.WatchLeader(broker, view, heldMs);
 
+    /// <inheritdoc cref="SilentBrokers.WatchSession"/>
+    internal IDisposable? WatchSession(int broker, ClusterView view, long heldMs) => _silent.WatchSession(broker, view, heldMs);
+
     /// <summary>Notes the throttle time in a response to <see cref="TrySend"/>, during which the broker reads no request.</summary>
     internal void Throttle(int broker, int ms)
     {

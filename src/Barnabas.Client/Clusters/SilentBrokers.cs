@@ -35,12 +35,23 @@ internal sealed class SilentBrokers(ClientOptions options, BrokerLinks links, Me
         async () => HasLostPartitions(broker, view, metadata.View)
             || HasLostPartitions(broker, view, await metadata.RefreshAsync(CancellationToken.None).ConfigureAwait(false)));
 
+    /// <summary>Like <see cref="WatchLeader"/>, but waits until all partitions have moved, because a share session's locks end with it.</summary>
+    public IDisposable? WatchSession(int broker, ClusterView view, long heldMs) => Watch(
+        broker,
+        view,
+        heldMs,
+        async () => HasLostAll(broker, view, metadata.View)
+            || HasLostAll(broker, view, await metadata.RefreshAsync(CancellationToken.None).ConfigureAwait(false)));
+
     /// <summary>
     /// Like <see cref="WatchLeader"/>, but <paramref name="isReplaced"/> asks the cluster. Returns null if there is no
     /// other broker to ask.
     /// </summary>
     public IDisposable? Watch(int broker, ClusterView view, long heldMs, Func<Task<bool>> isReplaced) =>
         view.Brokers.Count > 1 ? new Wait(this, options.Time, broker, heldMs + _suspectAfterMs, isReplaced) : null;
+
+    private static bool HasLostAll(int broker, ClusterView before, ClusterView now) => HasLostPartitions(broker, before, now)
+        && !now.Topics.Values.Any(topic => topic.Partitions.Any(partition => partition.LeaderId == broker));
 
     /// <summary>Whether a partition has moved to another leader, or the broker has left the ISR of one that it follows.</summary>
     private static bool HasLostPartitions(int broker, ClusterView before, ClusterView now)

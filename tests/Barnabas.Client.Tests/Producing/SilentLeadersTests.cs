@@ -18,9 +18,17 @@ public sealed class SilentLeadersTests
             ? new(new() { Responses = [new() { PartitionResponses = [new() { ErrorCode = error }] }] }, null)
             : new(null, new(ErrorCode.NetworkException));
         SilentLeaders.OnOutcome(broker, outcome, 5_400);
-        new SilentLeaders(750).Check(5_500, [broker], actions);
+        new SilentLeaders(750, isIdempotent: true).Check(5_500, [broker], actions);
 
         Assert.Equal((areAsked, areAsked), (actions.RefreshMetadata, actions.Suspected.Contains(2)));
+    }
+
+    [Fact]
+    public void A_request_without_acknowledgement_ends_the_doubt_once_it_is_written()
+    {
+        BrokerSender broker = new(2) { SuspectedAtMs = 5_000 };
+        SilentLeaders.OnOutcome(broker, new ProduceOutcome(null, null), 5_400);
+        Assert.Equal(BrokerSender.Never, broker.SuspectedAtMs);
     }
 
     [Theory]
@@ -32,7 +40,7 @@ public sealed class SilentLeadersTests
         BrokerSender broker = new(2) { QuietSinceMs = respondedMs, NotBeforeMs = throttledMs };
         broker.Unanswered.Enqueue(new ProduceCall(2) { SentAtMs = 1_000 });
         SenderActions actions = new();
-        SilentLeaders silence = new(750);
+        SilentLeaders silence = new(750, isIdempotent: true);
 
         silence.Check(dueMs - 1, [broker], actions);
         Assert.False(actions.RefreshMetadata);

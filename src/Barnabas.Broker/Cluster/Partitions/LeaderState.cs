@@ -143,9 +143,12 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             return false;
         }
 
+        // A broker that has restarted may have a new disk to fill.
+        bool isBypassed = (follower.IsBypassed && fetch.BrokerEpoch == follower.BrokerEpoch)
+            || (Sickness?.Links.Find(follower.BrokerId) is { } sick && (fetch.BrokerEpoch == Follower.Unknown || fetch.BrokerEpoch == sick.Epoch));
         follower.OnFetch(fetch, leaderEnd, nowMs);
         follower.Delay.Update(follower.End, End, nowMs);
-        follower.IsBypassed = !_isr.Contains(follower.BrokerId) && (follower.IsBypassed || Sickness?.Links.Find(follower.BrokerId) is not null);
+        follower.IsBypassed = isBypassed && !_isr.Contains(follower.BrokerId);
         return true;
     }
 

@@ -55,6 +55,10 @@ internal sealed class ProduceCall(int broker) : IVersionedRequest, IRequest, IRe
     /// <summary>Whether another broker leads one of its partitions by now.</summary>
     public bool HasOtherLeader => _entries.Exists(entry => entry.Batch.Queue.Sender is { Leader: >= 0 } partition && partition.Leader != Broker);
 
+    /// <summary>Whether other brokers lead all of its partitions by now.</summary>
+    public bool HasOnlyOtherLeaders =>
+        _entries.TrueForAll(entry => entry.Batch.Queue.Sender is { Leader: >= 0 } partition && partition.Leader != Broker);
+
     ApiKey IRequest.ApiKey => ApiKey.Produce;
 
     public ProducerBatch this[int index] => _entries[index].Batch;

@@ -32,7 +32,7 @@ internal sealed class SenderMachine
         _identity = new(backoff);
         _outcomes = new(settings, accumulator, backoff);
         _loads = new(settings);
-        _silence = new(settings.SuspectAfterMs);
+        _silence = new(settings.SuspectAfterMs, settings.IsIdempotent);
     }
 
     /// <summary>Whether the producer is closing, so that no batch lingers.</summary>

@@ -8,12 +8,14 @@ namespace Barnabas.Client.Producing.Sending;
 /// long after other brokers have taken over its partitions. Pure logic without I/O; part of the sender's machine.
 /// </summary>
 /// <param name="suspectAfterMs">How long a broker may be silent before others are asked about it.</param>
-internal sealed class SilentLeaders(long suspectAfterMs)
+/// <param name="isIdempotent">Whether a batch can be sent again without becoming a duplicate.</param>
+internal sealed class SilentLeaders(long suspectAfterMs, bool isIdempotent)
 {
-    /// <summary>Stops suspecting a broker that has responded with anything but a timeout.</summary>
+    /// <summary>Stops suspecting a broker that has responded with anything but a timeout, or has taken a request with acks=0.</summary>
     public static void OnOutcome(BrokerSender broker, in ProduceOutcome outcome, long nowMs)
     {
-        if (outcome.Response?.Responses is [{ PartitionResponses: [{ ErrorCode: not ErrorCode.RequestTimedOut }, ..] }, ..])
+        if (outcome is { Response: null, Error: null }
+            || outcome.Response?.Responses is [{ PartitionResponses: [{ ErrorCode: not ErrorCode.RequestTimedOut }, ..] }, ..])
         {
             broker.SuspectedAtMs = BrokerSender.Never;
             broker.QuietSinceMs = nowMs;
@@ -42,7 +44,7 @@ internal sealed class SilentLeaders(long suspectAfterMs)
             {
                 actions.WakeBy(dueMs);
             }
-            else if (broker.Unanswered.Any(static call => call.HasOtherLeader))
+            else if (IsReplaced(broker))
             {
                 broker.IsAbandoned = true;
                 actions.Abandoned.Add(broker.Id);
@@ -60,4 +62,9 @@ internal sealed class SilentLeaders(long suspectAfterMs)
             }
         }
     }
+
+    /// <summary>Without idempotence, the batches of partitions that a live broker still leads would be written twice.</summary>
+    private bool IsReplaced(BrokerSender broker) => isIdempotent
+        ? broker.Unanswered.Any(static call => call.HasOtherLeader)
+        : broker.Unanswered.Count > 0 && broker.Unanswered.All(static call => call.HasOnlyOtherLeaders);
 }

@@ -300,7 +300,7 @@ internal sealed class ShareLoop : BackgroundLoop
     private async Task<ShareReply> AskAsync(ShareCall call, ClusterView view, CancellationToken abort)
     {
         int broker = call.Session.Broker;
-        using IDisposable? watch = _cluster.WatchLeader(broker, view, call.Grant?.WaitMs ?? 0);
+        using IDisposable? watch = _cluster.WatchSession(broker, view, call.Grant?.WaitMs ?? 0);
         try
         {
             if (call.Grant is not { } grant)
