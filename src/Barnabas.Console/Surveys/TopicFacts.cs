@@ -39,12 +39,13 @@ internal sealed class TopicFacts
     public void Update(MetadataResponse.MetadataResponseTopic metadata)
     {
         var partitions = Partitions.Length == metadata.Partitions.Count ? Partitions : new PartitionFacts[metadata.Partitions.Count];
-        metadata.Partitions.Sort(static (one, other) => one.PartitionIndex.CompareTo(other.PartitionIndex));
-        for (int i = 0; i < partitions.Length; i++)
+
+        // The node's own responses share this list, so it must not be sorted in place.
+        foreach (var (i, described) in metadata.Partitions.OrderBy(static partition => partition.PartitionIndex).Index())
         {
-            if (partitions[i]?.Matches(metadata.Partitions[i]) != true)
+            if (partitions[i]?.Matches(described) != true)
             {
-                partitions[i] = new(Name, metadata.Partitions[i]);
+                partitions[i] = new(Name, described);
             }
         }
 

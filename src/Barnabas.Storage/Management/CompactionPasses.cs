@@ -1,5 +1,4 @@
 using Barnabas.Storage.Compaction;
-using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 
 namespace Barnabas.Storage.Management;
