@@ -119,7 +119,7 @@ public sealed partial class JsonNameTests
         }
 
         Assert.Throws<JsonException>(() => Read(reader, mismatch));
-        Assert.Equal("alice", Read(reader, sample).Customer);
+        Assert.Equal("alice", Read(reader, sample)?.Customer);
     }
 
     private static T Read<T>(IDeserializer<T> reader, string json) => reader.Deserialize(Encoding.UTF8.GetBytes(json), isNull: false, "bills", null);
