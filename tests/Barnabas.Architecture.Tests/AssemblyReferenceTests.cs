@@ -56,7 +56,7 @@ public sealed class AssemblyReferenceTests
             "Microsoft.EntityFrameworkCore", "Microsoft.EntityFrameworkCore.Relational", "Microsoft.Extensions.*.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks", "Microsoft.Extensions.Options",
         ],
         ["Client.Schemas"] = ["Avro", "Google.Protobuf", "Microsoft.Extensions.Logging.Abstractions", "Newtonsoft.Json"],
-        ["Monitoring"] = ["Microsoft.Extensions.Logging.Abstractions", "OpenTelemetry", "OpenTelemetry.Api", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "Prometheus.NetStandard"],
+        ["Monitoring"] = ["Microsoft.Extensions.Logging.Abstractions", "OpenTelemetry", "OpenTelemetry.Api", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "Prometheus.NetStandard", "System.IO.Hashing"],
         ["Console"] =
         [
             "Microsoft.AspNetCore.*", "Microsoft.Extensions.Features", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options", "Microsoft.Extensions.Primitives",

@@ -96,7 +96,10 @@ public sealed class AvroResolutionPropertyTests
         var family = Pick(Families);
         var writer = Pick(family);
         var reader = Pick(_random.Next(10) == 0 ? Pick(Families) : family);
-        return new Case(writer.Type, reader.Type, writer.Json, reader.Json, Show(reader.Value));
+
+        // A decimal is bytes as a default, but a number as a value.
+        string json = writer.Value is AvroDecimal ? "9.7" : writer.Json;
+        return new Case(writer.Type, reader.Type, json, reader.Json, Show(reader.Value));
     }
 
     private Case NextFixed(int size) =>

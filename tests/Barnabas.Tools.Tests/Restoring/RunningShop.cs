@@ -51,6 +51,9 @@ internal sealed class RunningShop(LostCluster site, string topic) : IAsyncDispos
             var place = await producer.SendAsync(new(topic, key, key), bound.Token);
             Acknowledged.Enqueue((place.Partition, place.Offset, key));
             await DrainAsync(consumer, bound.Token);
+
+            // The backup knows a group only from its commits, and the first automatic one takes seconds.
+            await consumer.CommitAsync(bound.Token);
         }
 
         await DrainAsync(consumer, bound.Token);
