@@ -97,7 +97,9 @@ internal sealed class Sicknesses(SimulatedCluster cluster, Random random)
                 throw new InvariantException($"a partition still changes although broker {sick.Id} is steadily sick: {sickness}");
             }
 
-            if (now.Isr.Contains(sick.Id) && (sickness != Sickness.SlowNetwork || now.Leader != sick.Id))
+            // Only leaders notice a slow network, and not in followers that ask for their records to be held back.
+            bool mayStay = sickness == Sickness.SlowNetwork && (now.Leader == sick.Id || cluster.Settings.Has(Situations.FetchMinimums));
+            if (now.Isr.Contains(sick.Id) && !mayStay)
             {
                 throw new InvariantException($"a partition still waits for broker {sick.Id}: {sickness}");
             }

@@ -61,6 +61,9 @@ public sealed class ReplicationSimulationTests
     public void Seed_771046699_a_new_controller_elects_once_it_knows_that_no_broker_reports_logs() =>
         Assert.Null(SimulatedCluster.Run(771046699, hasMoves: true).Failure);
 
+    [Fact]
+    public void Seed_20003_a_follower_that_waits_for_more_bytes_is_not_sick() => Assert.Null(SimulatedCluster.Run(20003).Failure);
+
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void A_mistake_is_noticed(string name)

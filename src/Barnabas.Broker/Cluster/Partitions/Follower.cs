@@ -49,6 +49,9 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     /// <summary>Whether it has been outside the ISR since its broker was sick.</summary>
     public bool IsBypassed { get; set; }
 
+    /// <inheritdoc cref="FollowerFetch.WaitsForMore"/>
+    public bool WaitsForMore { get; private set; }
+
     public ref CopyDelay Delay => ref _delay;
 
     /// <summary>When the follower last had everything that the leader had at that time.</summary>
@@ -78,6 +81,7 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
         (End, LogStart, BrokerEpoch) = (fetch.Offset, fetch.LogStart, fetch.BrokerEpoch);
         _leaderEndThen = Math.Max(_leaderEndThen, leaderEnd);
         _lastFetchMs = nowMs;
+        WaitsForMore = fetch.WaitsForMore;
         Stand(fetch.Standing);
     }
 

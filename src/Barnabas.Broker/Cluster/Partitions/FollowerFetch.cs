@@ -6,6 +6,9 @@ internal readonly record struct FollowerFetch(int BrokerId, long BrokerEpoch, lo
     /// <summary>Tells when later requests of the follower's session have repeated this fetch.</summary>
     public IStandingFetch? Standing { get; init; }
 
+    /// <summary>Whether the follower lets the leader hold records back until there are <c>replica.fetch.min.bytes</c> of them.</summary>
+    public bool WaitsForMore { get; init; }
+
     /// <summary>The size of the records in the response.</summary>
     public int SentBytes { get; init; }
 }

@@ -127,6 +127,7 @@ internal static class PartitionReading
             var fetch = new FollowerFetch(limits.ReplicaId, limits.ReplicaEpoch, asked.FetchOffset, asked.LogStartOffset)
             {
                 Standing = asked.Watch,
+                WaitsForMore = limits.MinBytes > 1,
                 SentBytes = read.FirstEntryIncomplete ? 0 : read.Records?.Length ?? 0,
             };
             if (!partition.OnFollowerFetch(fetch, logEnd))

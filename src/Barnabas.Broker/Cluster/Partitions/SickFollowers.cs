@@ -35,7 +35,7 @@ internal sealed class SickFollowers(int brokerId, FollowerLinks links, Func<int,
 
         foreach (Follower follower in followers)
         {
-            if (!follower.Delay.IsCurrent || follower.IsWithdrawn || links.To(follower.BrokerId) is not { } link)
+            if (!follower.Delay.IsCurrent || follower.IsWithdrawn || follower.WaitsForMore || links.To(follower.BrokerId) is not { } link)
             {
                 continue;
             }
