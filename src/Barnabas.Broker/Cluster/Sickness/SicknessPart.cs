@@ -113,7 +113,7 @@ internal sealed class SicknessPart : BackgroundPart
     {
         _replication.Links.OnReported(news.Sick, _node.Time.MonotonicMs);
 
-        // All successors are known before the first client is told to look for them.
+        // All successors are added first, so that every refusal can name its new leader.
         Succession[] fresh = [.. news.Successions.Where(_metadata.Successors.Add)];
         foreach (Succession succession in fresh)
         {
