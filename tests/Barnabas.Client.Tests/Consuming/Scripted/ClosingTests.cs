@@ -6,6 +6,9 @@ namespace Barnabas.Client.Tests.Consuming.Scripted;
 /// <summary>Closing from wherever an application does it.</summary>
 public sealed class ClosingTests : ScriptedConsumers
 {
+    /// <summary>Longer steps would hurry from one long poll to the next, past the time that a consumer has for leaving.</summary>
+    private static readonly TimeSpan OnlyBackoffs = TimeSpan.FromMilliseconds(200);
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -15,7 +18,7 @@ public sealed class ClosingTests : ScriptedConsumers
         await PollUntilAsync(consumer, () => consumer.Assignment.Count == 1);
         var poll = consumer.PollAsync(Timeout.InfiniteTimeSpan, Cancellation).AsTask();
 
-        await Time.RunAsync(Task.WhenAll(consumer.DisposeAsync().AsTask(), consumer.DisposeAsync().AsTask()));
+        await Time.RunAsync(Task.WhenAll(consumer.DisposeAsync().AsTask(), consumer.DisposeAsync().AsTask()), OnlyBackoffs);
 
         await Assert.ThrowsAsync<ObjectDisposedException>(() => poll.WaitAsync(Bound, Cancellation));
         Assert.Null(Cluster.Group("g").MemberId);
@@ -65,8 +68,7 @@ public sealed class ClosingTests : ScriptedConsumers
         Assert.False(closing.IsCompleted);
         goOn.SetResult();
 
-        // Longer steps would hurry from one long poll to the next, past the time that a consumer has for leaving.
-        await Time.RunAsync(closing, TimeSpan.FromMilliseconds(200));
+        await Time.RunAsync(closing, OnlyBackoffs);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => poll);
         Assert.Null(Cluster.Group("g").MemberId);
     }
