@@ -4,7 +4,11 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Cli.Restoring;
 
 /// <summary>A record of a compacted topic. A null value is a tombstone.</summary>
-internal sealed record KeyedRecord(int Partition, long Offset, long Timestamp, byte[] Key, byte[]? Value, IReadOnlyList<Header> Headers);
+internal sealed record KeyedRecord(int Partition, long Offset, long Timestamp, byte[] Key, byte[]? Value, IReadOnlyList<Header> Headers)
+{
+    /// <summary>If it is set, records between this offset and <see cref="Offset"/> have been removed.</summary>
+    public long? GapStart { get; init; }
+}
 
 /// <summary>What a revert does with a key that was written in its period.</summary>
 internal enum KeyFate
@@ -50,6 +54,10 @@ internal sealed class KeyChanges
     public bool HasAllKeys => _firstHash == 0 && _endHash == Hashes;
 
     public IEnumerable<(int Partition, KeyFate Fate)> Fates => _changes.Select(static one => (one.Key.Partition, one.Value.Fate));
+
+    /// <summary>How many keys may have had a removed record as their last one before the period.</summary>
+    public int Doubtful => _changes.Count(
+        one => one.Value.Later is null && (one.Value.Earlier?.Offset ?? -1) < _since.LastMissing(one.Key.Partition));
 
     /// <summary>The records that must be appended now.</summary>
     public IEnumerable<KeyedRecord> Corrections =>

@@ -19,6 +19,8 @@ internal sealed class KeyedHistory(
     private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxStall = TimeSpan.FromMinutes(2);
 
+    private OffsetGaps _gaps = new(partitions.Length);
+
     /// <summary>Returns the high watermarks.</summary>
     public async Task<long[]> EndsAsync()
     {
@@ -29,14 +31,15 @@ internal sealed class KeyedHistory(
 
     public async IAsyncEnumerable<KeyedRecord> ReadAllAsync()
     {
+        _gaps = new OffsetGaps(partitions.Length);
         using (var progress = new RestoreProgress(run, static offsets => RestoreWords.Count(offsets, "offset")))
         {
-            await foreach (var (partition, batch) in copy.ReadCommittedAsync(progress.Show).ConfigureAwait(false))
+            await foreach (var (partition, batch) in copy.ReadCommittedAsync(progress.Show, _gaps.Skip).ConfigureAwait(false))
             {
                 long end = SavedEnd(partition);
                 foreach (KeyedRecord record in RecordsOf(partition, batch).Where(record => record.Offset < end))
                 {
-                    yield return record;
+                    yield return WithGap(record);
                 }
             }
         }
@@ -74,7 +77,8 @@ internal sealed class KeyedHistory(
                 {
                     if (record.Key is { } key)
                     {
-                        yield return new KeyedRecord(record.Partition, record.Offset, record.Timestamp, key, record.Value, record.Headers);
+                        yield return WithGap(
+                            new KeyedRecord(record.Partition, record.Offset, record.Timestamp, key, record.Value, record.Headers));
                     }
                 }
             }
@@ -101,6 +105,10 @@ internal sealed class KeyedHistory(
 
         return keyed;
     }
+
+    /// <summary>A consumer gets neither markers nor aborted records, so after the end of the backup these count as gaps too.</summary>
+    private KeyedRecord WithGap(KeyedRecord record) =>
+        _gaps.GapBefore(record.Partition, record.Offset) is { } start ? record with { GapStart = start } : record;
 
     /// <summary>Only the brokers know the outcome of a transaction that is open at the end of the backup.</summary>
     private long SavedEnd(int partition)

@@ -50,7 +50,7 @@ internal sealed class RevertTool : Tool
     private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Counts the keys, and changes nothing.");
 
     private Option<bool> AcceptLoss { get; } =
-        Flags.Switch("--accept-loss", "Continues although the backup lacks records. A key whose earlier value is lost gets a tombstone.");
+        Flags.Switch("--accept-loss", "Continues although the backup lacks records. A key may then get an older value, or a tombstone.");
 
     private Connection Connection { get; } = new()
     {
@@ -109,6 +109,12 @@ internal sealed class RevertTool : Tool
         string end = untilMs is null ? "now" : RestoreWords.Time(untilMs.Value);
         run.Results.Tell($"Writes to {topic.Name} from {RestoreWords.Time(sinceMs)} until {end} count as wrong.");
         long count = await revert.PreviewAsync().ConfigureAwait(false);
+        if (revert.Doubtful > 0)
+        {
+            bool isAfterBackup = states[^1].Kept.TakenAtMs < sinceMs || copy.Undecided.Count > 0;
+            RefuseUnlessAccepted(run, DoubtOf(revert.Doubtful, isAfterBackup));
+        }
+
         if (run.Has(DryRun) || count == 0)
         {
             run.Results.Tell(run.Has(DryRun) ? "This was a dry run, so nothing has changed." : "There is nothing to revert.");
@@ -160,9 +166,36 @@ internal sealed class RevertTool : Tool
             .. copy.Damage,
             .. history.Superseded.Select(index => $"{topic.Name}-{index} has been saved anew since that time, after a loss or damage."),
         ];
-        return damage.Length == 0 || run.Has(AcceptLoss)
-            ? copy
-            : throw new ToolException([.. damage, $"Earlier values may be missing. To give such keys a tombstone, add {AcceptLoss.Name}."]);
+        if (damage.Length > 0)
+        {
+            RefuseUnlessAccepted(run, damage);
+        }
+
+        return copy;
+    }
+
+    private static IEnumerable<string> DoubtOf(long keys, bool isAfterBackup)
+    {
+        yield return $"The backup may lack the last correct value of {RestoreWords.Count(keys, "key")}, because compaction has removed "
+            + "records that were written around that time.";
+        if (isAfterBackup)
+        {
+            yield return "If the topic has transactions, the records may only seem to be missing. Try again after the next restore point.";
+        }
+    }
+
+    private void RefuseUnlessAccepted(Invocation run, IEnumerable<string> losses)
+    {
+        const string Consequence = "A key whose earlier value is missing gets an older value, or a tombstone.";
+        if (!run.Has(AcceptLoss))
+        {
+            throw new ToolException([.. losses, Consequence, $"To accept that, add {AcceptLoss.Name}."]);
+        }
+
+        foreach (string line in losses.Append(Consequence))
+        {
+            run.Context.Error.WriteLine(line);
+        }
     }
 
     private async Task<ConsumerOptions> ConsumerOptionsAsync(Invocation run)

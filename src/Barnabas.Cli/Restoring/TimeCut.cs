@@ -11,6 +11,8 @@ namespace Barnabas.Cli.Restoring;
 /// <param name="latest">For each partition, an offset that it had not passed. The first record after the time lowers it.</param>
 internal sealed class TimeCut(long timeMs, long[] earliest, long[] latest)
 {
+    private readonly Dictionary<int, long> _lastMissing = [];
+
     /// <summary>The partitions have reached <paramref name="ends"/> since their last restore point.</summary>
     public static TimeCut Of(long timeMs, IReadOnlyList<TopicState> states, long[] ends)
     {
@@ -33,6 +35,18 @@ internal sealed class TimeCut(long timeMs, long[] earliest, long[] latest)
             latest[record.Partition] = Math.Min(latest[record.Partition], record.Offset);
         }
 
+        long gapEnd = Math.Min(record.Offset, latest[record.Partition]);
+        if (record.GapStart is { } gapStart && Math.Max(gapStart, earliest[record.Partition]) < gapEnd)
+        {
+            _lastMissing[record.Partition] = Math.Max(LastMissing(record.Partition), gapEnd - 1);
+        }
+
         return record.Offset >= latest[record.Partition];
     }
+
+    /// <summary>
+    /// Returns the last removed offset that may have been written before the time, or -1. Those before the last restore point do not
+    /// count, because the point has the records that replaced them.
+    /// </summary>
+    public long LastMissing(int partition) => _lastMissing.GetValueOrDefault(partition, -1);
 }

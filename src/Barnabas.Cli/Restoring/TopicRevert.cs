@@ -20,6 +20,9 @@ internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory his
     /// <summary>The preview's result, unless that was too large to keep.</summary>
     private KeyChanges? _found;
 
+    /// <summary>After the preview, how many keys may get an older value than their last one before the period.</summary>
+    public long Doubtful { get; private set; }
+
     /// <summary>Shows what becomes of the keys, and returns how many need a record.</summary>
     public async Task<long> PreviewAsync()
     {
@@ -27,6 +30,7 @@ internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory his
         await foreach (KeyChanges changes in FindAsync().ConfigureAwait(false))
         {
             _found = changes.HasAllKeys ? changes : null;
+            Doubtful += changes.Doubtful;
             foreach (var fate in changes.Fates)
             {
                 counts[fate] = counts.GetValueOrDefault(fate) + 1;

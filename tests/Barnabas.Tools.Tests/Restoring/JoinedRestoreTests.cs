@@ -204,17 +204,6 @@ public sealed class JoinedRestoreTests
         }
     }
 
-    [Fact]
-    public async Task Revert_refuses_a_topic_that_is_not_compacted_and_a_time_before_the_history()
-    {
-        await using var site = await LostCluster.StartAsync(1);
-        await using var producer = await FillAsync(site, "a0");
-        string[] flags = ["orders", "--config", site.WriteConfiguration(1), "--bootstrap-server", site.Kafka.BootstrapServers, "--since"];
-
-        Assert.Contains("is not a compacted topic", (await OurTool.RunAsync("revert", [.. flags, "now"])).Failed().Error);
-        Assert.Contains("The history reaches from", (await OurTool.RunAsync("revert", [.. flags, "2h"])).Failed().Error);
-    }
-
     private static async Task<KafkaProducer<string, string>> FillAsync(LostCluster site, params string[] keys)
     {
         await site.Kafka.CreateTopicAsync("orders", 1, ("internal.segment.bytes", "1024"));

@@ -67,6 +67,29 @@ public sealed class KeyChangesTests
         Assert.Equal(["a=from the future", "b=good"], changes.Corrections.Select(Text).Order());
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(2, 1)]
+    [InlineData(4, 2)]
+    [InlineData(6, 0)]
+    public async Task A_key_is_doubtful_if_a_record_is_missing_between_its_earlier_value_and_the_time(int removed, int doubtful)
+    {
+        Append("a", "replaced before the restore point");
+        Append("a", "good");
+        Append("a", "recent");
+        Append("b", "good");
+        Append("spared", "good");
+        Array.ForEach(["a", "b", "b", "spared"], key => Append(key, "bad"));
+        Append("spared", "later");
+        _log[removed + 1] = _log[removed + 1] with { GapStart = removed };
+        _log.RemoveAt(removed);
+
+        var since = new TimeCut(timeMs: 5, earliest: [2], latest: [10]);
+        var ranges = KeyChanges.FindAsync(() => _log.ToAsyncEnumerable(), since, TimeCut.At([9]), long.MaxValue);
+
+        Assert.Equal(doubtful, Assert.Single(await ranges.ToListAsync()).Doubtful);
+    }
+
     private static string Text(KeyedRecord record) =>
         $"{Encoding.UTF8.GetString(record.Key)}={(record.Value is null ? "null" : Encoding.UTF8.GetString(record.Value))}";
 

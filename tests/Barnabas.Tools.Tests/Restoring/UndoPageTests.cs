@@ -126,7 +126,7 @@ public sealed class UndoPageTests
             key => producer.SendAsync(new ProducerRecord<string, string?>("prices", 1, null, key, value, new Headers().Add("by", value)))));
     }
 
-    private static async Task<long> NextMillisecondAsync()
+    internal static async Task<long> NextMillisecondAsync()
     {
         long now = NowMs;
         await Poll.UntilAsync("the clock", LostCluster.Bound, () => NowMs > now);

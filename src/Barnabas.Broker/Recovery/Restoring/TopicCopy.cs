@@ -133,7 +133,10 @@ internal sealed class TopicCopy
     }
 
     /// <summary>Returns the batches that <c>read_committed</c> would, each partition's in order. The first may begin below the start.</summary>
-    public async IAsyncEnumerable<(int Partition, ReadOnlyMemory<byte> Batch)> ReadCommittedAsync(Action<long, long> onProgress)
+    /// <param name="onProgress">Gets how many offsets are done, and how many there are.</param>
+    /// <param name="onSkipped">Gets the partition and the number of offsets of each marker and aborted batch.</param>
+    public async IAsyncEnumerable<(int Partition, ReadOnlyMemory<byte> Batch)> ReadCommittedAsync(
+        Action<long, long> onProgress, Action<int, long>? onSkipped = null)
     {
         HashSet<(int, long)>? aborted = null;
         Dictionary<Writer, bool> isCommitted = [];
@@ -156,6 +159,10 @@ internal sealed class TopicCopy
             if (!batch.Attributes.IsControl && (!batch.Attributes.IsTransactional || isCommitted[batch.Producer]))
             {
                 yield return (batch.Partition, batch.Bytes);
+            }
+            else
+            {
+                onSkipped?.Invoke(batch.Partition, batch.End - batch.Start);
             }
 
             done += batch.End - next[batch.Partition];
