@@ -36,6 +36,8 @@ internal sealed class OidcClient : IDisposable
         _options = CreateOptions();
     }
 
+    private string RequestedScopes => string.Join(' ', _settings.Scopes);
+
     /// <summary>Sets the cookies that tie a sign-in to this browser, and returns the provider's URL for it.</summary>
     /// <exception cref="Refusal">The provider cannot be reached, or refuses the request.</exception>
     public async Task<string> BeginAsync(HttpContext http)
@@ -83,17 +85,33 @@ internal sealed class OidcClient : IDisposable
         // The handler accepts an ID token without a signature from the token endpoint.
         return issued.GetTokenValue(OpenIdConnectParameterNames.IdToken)?.Split('.') is [_, _, { Length: > 0 }]
             ? new ProviderTokens(issued.GetTokenValue(OpenIdConnectParameterNames.AccessToken)!, issued.GetTokenValue(OpenIdConnectParameterNames.RefreshToken))
+            {
+                // A response without scopes grants the requested ones (RFC 6749, section 5.1).
+                Scopes = issued.GetString(OpenIdConnectParameterNames.Scope) is { Length: > 0 } granted ? granted : RequestedScopes,
+            }
             : throw SignInErrors.Unsigned();
     }
 
     /// <summary>Returns the new tokens, or else the error code with which the provider has refused. The handler has no such step.</summary>
     /// <exception cref="Refusal">The provider has not decided.</exception>
-    public async Task<(ProviderTokens? Tokens, string? Error)> RefreshAsync(string refreshToken, CancellationToken cancellation)
+    public async Task<(ProviderTokens? Tokens, string? Error)> RefreshAsync(string refreshToken, string? scopes, CancellationToken cancellation)
+    {
+        // Entra ID needs the scopes if one application is both the client and the resource. Other providers refuse any scope here.
+        var result = await RedeemAsync(refreshToken, scopes, cancellation);
+        return scopes is not null && result.Error is "invalid_scope" or "invalid_request"
+            ? await RedeemAsync(refreshToken, scopes: null, cancellation)
+            : result;
+    }
+
+    public void Dispose() => _channel.Dispose();
+
+    private async Task<(ProviderTokens? Tokens, string? Error)> RedeemAsync(string refreshToken, string? scopes, CancellationToken cancellation)
     {
         var request = new OpenIdConnectMessage
         {
             GrantType = OpenIdConnectGrantTypes.RefreshToken,
             RefreshToken = refreshToken,
+            Scope = scopes,
             ClientId = _settings.ClientId,
             ClientSecret = _settings.Secret,
         };
@@ -116,8 +134,6 @@ internal sealed class OidcClient : IDisposable
             _ => throw new Refusal($"The identity provider has issued no token ({message.Error}).", HttpStatusCode.BadGateway),
         };
     }
-
-    public void Dispose() => _channel.Dispose();
 
     private OpenIdConnectOptions CreateOptions()
     {
@@ -143,7 +159,12 @@ internal sealed class OidcClient : IDisposable
         {
             // Never from the request, whose host a client or a proxy chooses.
             context.ProtocolMessage.RedirectUri = _settings.RedirectUri.AbsoluteUri;
-            context.ProtocolMessage.Scope = string.Join(' ', _settings.Scopes);
+            context.ProtocolMessage.Scope = RequestedScopes;
+            return Task.CompletedTask;
+        };
+        options.Events.OnTokenResponseReceived = static context =>
+        {
+            context.Properties?.SetString(OpenIdConnectParameterNames.Scope, context.TokenEndpointResponse.Scope);
             return Task.CompletedTask;
         };
         foreach (var cookie in (CookieBuilder[])[options.CorrelationCookie, options.NonceCookie])

@@ -107,7 +107,7 @@ internal sealed partial class ProviderSignIn(OidcSettings settings, SessionTable
     {
         var listener = ListenerFor(http, node);
         var tokens = await _client.Value.FinishAsync(http);
-        var grant = new TokenGrant(await CheckAsync(tokens.Access), tokens.Refresh, _client.Value, CheckAsync, time, logger);
+        var grant = new TokenGrant(await CheckAsync(tokens.Access), tokens, _client.Value, CheckAsync, time, logger);
         try
         {
             await sessions.SignInAsync(http, listener, grant, settings.IsHttps);

@@ -7,4 +7,7 @@ internal sealed class ProviderTokens(string access, string? refresh)
 
     /// <summary>Null if the provider has issued none, or wants the former one to be used again.</summary>
     public string? Refresh => string.IsNullOrEmpty(refresh) ? null : refresh;
+
+    /// <summary>The scopes that the sign-in has granted, separated by spaces; null after a refresh.</summary>
+    public string? Scopes { get; init; }
 }

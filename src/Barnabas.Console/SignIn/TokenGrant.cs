@@ -20,6 +20,7 @@ internal sealed partial class TokenGrant : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly OidcClient _provider;
     private readonly Func<string, Task<AcceptedToken>> _check;
+    private readonly string? _scopes;
     private readonly ILogger _logger;
     private readonly Task _refreshing;
     private volatile AcceptedToken _current;
@@ -28,15 +29,16 @@ internal sealed partial class TokenGrant : IAsyncDisposable
     // Only the loop uses it.
     private string? _refreshToken;
 
-    public TokenGrant(AcceptedToken first, string? refreshToken, OidcClient provider, Func<string, Task<AcceptedToken>> check, TimeProvider time, ILogger logger)
+    public TokenGrant(AcceptedToken first, ProviderTokens issued, OidcClient provider, Func<string, Task<AcceptedToken>> check, TimeProvider time, ILogger logger)
     {
         _current = first;
-        _refreshToken = refreshToken;
+        _refreshToken = issued.Refresh;
+        _scopes = issued.Scopes;
         _provider = provider;
         _check = check;
         _logger = logger;
         _refreshing = KeepRefreshingAsync(time);
-        if (refreshToken is null)
+        if (issued.Refresh is null)
         {
             LogNotRefreshed(logger, PrintableText.Line(User), first.Token.ExpiresAt, NoRefreshToken);
         }
@@ -89,7 +91,7 @@ internal sealed partial class TokenGrant : IAsyncDisposable
     {
         try
         {
-            var (tokens, error) = await _provider.RefreshAsync(refreshToken, _stopping.Token);
+            var (tokens, error) = await _provider.RefreshAsync(refreshToken, _scopes, _stopping.Token);
             if (tokens is null)
             {
                 End($"the identity provider refused the refresh with {error}");

@@ -49,6 +49,9 @@ internal sealed class ScriptedProvider : IDisposable
 
     public Action<JsonObject>? ChangeResponse { get; set; }
 
+    /// <summary>Gets the scopes of a refresh, which may be null.</summary>
+    public Predicate<string?> AcceptsRefresh { get; set; } = static _ => true;
+
     /// <summary>Returns the URL to which a browser would be sent back once the user has agreed.</summary>
     public string Authorize(string url, string user)
     {
@@ -112,6 +115,11 @@ internal sealed class ScriptedProvider : IDisposable
         if (form["client_id"] != ClientId || form["client_secret"] is not (null or IdentityProvider.Secret))
         {
             return Refuse("invalid_client");
+        }
+
+        if (form["grant_type"] == "refresh_token" && !AcceptsRefresh(form["scope"]))
+        {
+            return Refuse("invalid_request");
         }
 
         if (!_grants.TryRemove(form["code"] ?? form["refresh_token"]!, out var grant))

@@ -73,7 +73,8 @@ public sealed class TokenDrainTests
             });
             var accepted = await AcceptedToken.CheckAsync(token, broker, listener.ListenerName, bench.Time);
             var callback = new DefaultHttpContext { Connection = { RemoteIpAddress = IPAddress.Loopback } };
-            await table.SignInAsync(callback, listener, new TokenGrant(accepted, null, null!, null!, bench.Time, NullLogger.Instance), isHttps: false);
+            var grant = new TokenGrant(accepted, new ProviderTokens("", refresh: null), null!, null!, bench.Time, NullLogger.Instance);
+            await table.SignInAsync(callback, listener, grant, isHttps: false);
             var next = new DefaultHttpContext { Request = { Headers = { Cookie = callback.Response.Headers.SetCookie.ToString().Split(';')[0] } } };
             return (table.Require(next, listener), next);
         }

@@ -75,6 +75,22 @@ public sealed class TokenSessionTests
     }
 
     [Theory]
+    [InlineData(null, "openid kafka")]
+    [InlineData("kafka", "kafka")]
+    [InlineData("kafka", null)]
+    public async Task A_token_is_refreshed_whether_the_provider_needs_the_granted_scopes_or_refuses_them(string? granted, string? accepted)
+    {
+        await using var bench = await SignInBench.StartAsync();
+        bench.Provider.ChangeResponse = granted is null ? null : tokens => tokens["scope"] = granted;
+        bench.Provider.AcceptsRefresh = scopes => scopes == accepted;
+        await bench.SignInAsync();
+
+        bench.Time.Advance(MostOfALifetime);
+
+        await bench.Log.LineAsync("has refreshed the token of User:alice");
+    }
+
+    [Theory]
     [InlineData("signs out")]
     [InlineData("is revoked")]
     [InlineData("becomes another user")]
