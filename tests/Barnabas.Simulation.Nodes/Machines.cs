@@ -137,6 +137,17 @@ internal sealed class Machines
         }
     });
 
+    /// <summary>Until <see cref="Heal"/>, cuts the power of all machines every 5 to 15 seconds. They return in any order.</summary>
+    public void PlanBlackout() => _network.In(TimeSpan.FromSeconds(5 + (10 * _random.NextDouble())), () =>
+    {
+        if (!_isHealed)
+        {
+            Array.ForEach(_nodes, node => node.Rest(TimeSpan.FromSeconds(2 * _random.NextDouble())));
+            KillAll();
+            PlanBlackout();
+        }
+    });
+
     private static IEnumerable<FaultKind> FaultsOf(Settings settings) => Enum.GetValues<FaultKind>().Append(FaultKind.PowerCut).Where(kind => kind switch
     {
         FaultKind.Stop => true,

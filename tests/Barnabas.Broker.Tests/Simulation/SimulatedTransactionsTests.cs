@@ -22,6 +22,24 @@ public sealed class SimulatedTransactionsTests
     }
 
     [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Flushed_transactions_and_offsets_survive_power_failures_of_all_nodes(int seed)
+    {
+        var flushing = new FeatureDraw(With: Features.Crashes | Features.ConsumerGroups, Without: Features.UnflushedRecords | Features.KillsWithoutFlush);
+
+        Outcome outcome = TransactionRun.Run(seed, draw: flushing);
+
+        Assert.True(outcome.Failure is null, $"{outcome}");
+    }
+
+    [Fact]
+    public void A_power_failure_without_flushes_is_noticed()
+    {
+        Tier.RequireAll();
+        Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => TransactionRun.Run(seed, Mistake.SkipsFlushes).Failure is not null);
+    }
+
+    [Theory]
     [InlineData(nameof(Mistake.ForgetsAborted), nameof(Anomaly.AbortedRead))]
     [InlineData(nameof(Mistake.FlipsMarkers), nameof(Anomaly.TornTransaction))]
     [InlineData(nameof(Mistake.AbortsCommits), nameof(Anomaly.LostCommit))]

@@ -31,4 +31,7 @@ internal enum Mistake
 
     /// <summary>Leaders take the records of old clients without asking the coordinator.</summary>
     SkipsVerification,
+
+    /// <summary>Records are not flushed, and all machines lose their power.</summary>
+    SkipsFlushes,
 }

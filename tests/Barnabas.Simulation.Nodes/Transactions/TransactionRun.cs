@@ -40,8 +40,14 @@ internal static class TransactionRun
             machines.PlanFault();
         }
 
-        // Members lose a partition only every few seconds, so their mistake gets more time.
-        world.RunFor(mistake is Mistake.None or Mistake.IgnoresEpochOfMember ? Chaos : Sabotage, mistake == Mistake.IgnoresEpochOfMember ? () => clients.Failure is not null : null);
+        if (mistake == Mistake.SkipsFlushes || (settings.FlushesEveryRecord && settings.Has(Features.Crashes)))
+        {
+            machines.PlanBlackout();
+        }
+
+        // Members lose a partition, and machines their power, only every few seconds, so those mistakes get more time.
+        bool isRare = mistake is Mistake.IgnoresEpochOfMember or Mistake.SkipsFlushes;
+        world.RunFor(mistake == Mistake.None || isRare ? Chaos : Sabotage, isRare ? () => clients.Failure is not null : null);
         mover.Stop();
         machines.Heal();
         machines.AwaitReplacedProcesses(Recovery);
@@ -53,6 +59,7 @@ internal static class TransactionRun
     {
         Mistake.None => new FeatureDraw(draw.With | Always, draw.Without | Unused).Of(seed),
         Mistake.IgnoresEpochOfMember => Always | Features.ConsumerGroups,
+        Mistake.SkipsFlushes => Always | Features.UnflushedRecords,
         _ => Always,
     };
 }
