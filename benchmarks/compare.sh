@@ -40,11 +40,11 @@ for number in "$rounds" "$seconds" "$warm_up" "$port"; do [[ $number =~ ^[1-9][0
 [ "$scenarios" != none ] || scenarios=
 
 cd "$(dirname "$0")/.."
-. benchmarks/brokers.sh
+. benchmarks/sides.sh
 if [ "$peer" = apache ]; then
     find_apache_kafka
     peer_name="Apache Kafka"
-    peer_details="Apache Kafka $apache_version on Java $(java -version 2>&1 | sed -n 's/.*version "\([^"]*\)".*/\1/p')"
+    peer_details=$(describe_apache_kafka)
 else
     [ -f "$peer" ] && [ -x "$peer" ] || fail "$peer is not an executable."
     peer_name="the other build" peer_details="the other build is $peer"
@@ -54,9 +54,6 @@ build Barnabas.LoadGenerator
 declare -A kind=([peer]=$peer [ours]=$barnabas) first_port=([peer]=$port [ours]=$((port + 6))) title=([peer]=$peer_name [ours]=Barnabas)
 ids=$(seq "$nodes")
 idle_seconds=3
-
-port_of() { echo $((first_port[$1] + 2 * ($2 - 1))); } # side id
-note() { printf '%s\t%s\t%s\t%s\n' "$@" >>"$work/figures"; } # side scenario figure value
 
 prepare() { # side
     local id voters=
@@ -91,39 +88,6 @@ measure_start() { # side
     echo "  ${title[$1]}: listens after $milliseconds ms, idles in $((kilobytes / 1024)) MB" >&2
 }
 
-# Deleting gigabytes costs CPU, which must not count for the next load. Apache Kafka begins to delete only 30 s after its start.
-wait_for_deletion() { # side
-    local deadline=$((SECONDS + 120))
-    while compgen -G "$work/$1-?/load-*" >/dev/null; do
-        ((SECONDS < deadline)) || fail "${title[$1]} has not deleted the topics of the last load."
-        sleep 0.1
-    done
-}
-
-run_load() { # side scenario seconds [option...]
-    local id pids=
-    for id in $ids; do pids+=${pids:+,}${pid[$1-$id]}; done
-    # Without tiering the generator's own code is optimized from the first call, so its compiler does not compete with the broker.
-    DOTNET_TieredCompilation=0 artifacts/bin/Barnabas.LoadGenerator/release/barnabas-load --bootstrap-server "127.0.0.1:${first_port[$1]}" --pid "$pids" \
-        --replicas $ids --scenario "$2" --rounds 1 --warm-up 1 --seconds "$3" "${@:4}" >"$work/load.log" 2>&1 ||
-        fail "$2 failed on ${title[$1]}:"$'\n'"$(head -n 20 "$work/load.log"; tail -n 10 "$work/$1-1.log")"
-    sed -n "s/^round 1  [^ ]*  /  ${title[$1]}, /p" "$work/load.log" >&2
-}
-
-measure_load() { # side scenario
-    rm -f "$work/round"
-    run_load "$1" "$2" "$seconds" --output "$work/round"
-    sed "s/^[^\t]*/$1/" "$work/round" >>"$work/figures"
-    wait_for_deletion "$1"
-}
-
-describe_machine() {
-    local processor
-    processor=$(sed -n '/^model name/{s/^[^:]*: *//p;q}' /proc/cpuinfo)
-    echo "Measured on $(nproc) cores (${processor:-$(uname -m)}) with $(awk '/^MemTotal/ { printf "%.0f", $2 / 1048576 }' /proc/meminfo) GB of memory," \
-        "Linux $(uname -r | cut -d . -f 1,2) and $(df --output=fstype "$work" | tail -n 1); $peer_details."
-}
-
 for side in peer ours; do prepare $side; done
 for ((round = 1; round <= rounds; round++)); do
     echo "Start $round of $rounds" >&2
@@ -149,7 +113,7 @@ if [ -n "$scenarios" ]; then
 fi
 
 echo >&2
-awk -F '\t' -v peer="$peer_name" -v nodes="$nodes" -f benchmarks/compare-tables.awk "$work/figures"
+awk -F '\t' -v peer="$peer_name" -v nodes="$nodes" -f benchmarks/figures.awk -f benchmarks/compare-tables.awk "$work/figures"
 echo
-describe_machine
+describe_machine "$peer_details"
 echo "Medians of $rounds alternating round$( ((rounds == 1)) || echo s)${scenarios:+, $seconds s for each load, after a warm-up of $warm_up s for each}."

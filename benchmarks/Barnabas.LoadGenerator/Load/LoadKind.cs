@@ -22,4 +22,7 @@ public enum LoadKind
     /// Share consumers accept batches that are sent at a fixed rate; latency is from send to arrival, and each settled record counts as a request.
     /// </summary>
     Queue,
+
+    /// <summary>Groups commit one offset after the other; latency is that of a commit.</summary>
+    Commit,
 }

@@ -60,6 +60,7 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
             LoadKind.Heartbeat => members.RunAsync(span, cancellation),
             LoadKind.Queue => queue.RunAsync(span, cancellation),
             LoadKind.Connect => new ConnectLoad(server, scenario).RunAsync(span, cancellation),
+            LoadKind.Commit => new CommitLoad(server, scenario, topic).RunAsync(span, cancellation),
             _ => new EndToEndLoad(server, scenario, topic).RunAsync(span, cancellation),
         };
 

@@ -1,0 +1,102 @@
+#!/usr/bin/env bash
+# Measures what log.flush.interval.messages=1 costs three nodes, next to Apache Kafka with that setting, and prints the table of benchmarks/details.md. Linux only.
+# Usage: benchmarks/flushed.sh [EXECUTABLE]     another build of Barnabas than this one
+# ROUNDS is how often everything is measured (2), DURATION the seconds of a load in a round (2), and WARM_UP those of each load on Apache Kafka before (8).
+# LOADS are some scenarios of Barnabas.LoadGenerator, or "transactions". PORT is the first of twelve ports (24900), and TMPDIR a directory on the disk to measure.
+# LOAD_GENERATOR and CLIENT_LOAD name finished executables of those projects; with both and the broker, nothing is built.
+set -euo pipefail
+export LC_ALL=C
+ours=${1:+$(realpath -s "$1")} generator=${LOAD_GENERATOR:+$(realpath -s "$LOAD_GENERATOR")} client_load=${CLIENT_LOAD:+$(realpath -s "$CLIENT_LOAD")}
+cd "$(dirname "$0")/.."
+. benchmarks/sides.sh
+[[ $(df --output=fstype "$work" | tail -n 1) != @(tmpfs|ramfs) ]] || fail "$work is in memory, where a flush costs nothing: set TMPDIR to a directory on a disk."
+find_apache_kafka
+[[ $ours && $generator ]] || build Barnabas.LoadGenerator
+[[ $client_load ]] || build Barnabas.ClientLoad
+: "${ours:=$barnabas}" "${client_load:=artifacts/bin/Barnabas.ClientLoad/release/barnabas-client-load}"
+load_generator=${generator:-$load_generator}
+
+rounds=${ROUNDS:-2} seconds=${DURATION:-2} port=${PORT:-24900} ids="1 2 3"
+loads=${LOADS:-one-tiny one-16k produce-tiny shared-tiny fifty-16k e2e-200 commits transactions}
+declare -A kind=([peer]=apache [ours]=$ours) first_port=([peer]=$port [ours]=$((port + 6))) title=([peer]="Apache Kafka" [ours]=Barnabas)
+# Barnabas is compiled ahead of time, and has less left to optimize.
+declare -A warm_up=([peer]=${WARM_UP:-8} [ours]=$(((${WARM_UP:-8} + 1) / 2)))
+declare -A interval=([flushed]=1 [unflushed]=9223372036854775807)
+
+start() { # side
+    local id voters
+    voters=$(for id in $ids; do echo "$id@127.0.0.1:$(($(port_of "$1" "$id") + 1))"; done | paste -sd,)
+    for id in $ids; do
+        configure "$1-$id" "$id" "$(port_of "$1" "$id")" "$voters" {min.insync.replicas,transaction.state.log.min.isr}=2 \
+            {offsets.topic,transaction.state.log}.replication.factor=3
+        format "$1-$id" "${kind[$1]}"
+    done
+    for id in $ids; do launch "$1-$id" "${kind[$1]}"; done
+    for id in $ids; do wait_until_listening "$1-$id" "$(port_of "$1" "$id")"; done
+}
+
+# The same nodes serve both modes, so that the same code is compiled in both.
+switch_to() { # side mode
+    "$ours" configs --bootstrap-server "127.0.0.1:${first_port[$1]}" --alter --entity-type brokers --entity-default \
+        --add-config "log.flush.interval.messages=${interval[$2]}" >/dev/null
+    title[$1]="${title[$1]%,*}, $2"
+}
+
+# Prints the transactions a second.
+transact() { # side seconds
+    local server=127.0.0.1:${first_port[$1]}
+    "$ours" topics --bootstrap-server "$server" --create --if-not-exists --topic transactions --partitions 3 --replication-factor 3 >/dev/null
+    DOTNET_TieredCompilation=0 "$client_load" transact --bootstrap-server "$server" --topic transactions --partitions 3 --producers 16 \
+        --records 10 --size 100 --warm-up-seconds 1 --seconds "$2" | awk '{ print $2 }'
+}
+
+measure() { # side load name
+    local rate
+    if [ "$2" = transactions ]; then
+        rate=$(transact "$1" "$seconds")
+        note "$3" transactions requests/s "$rate"
+        echo "  ${title[$1]}, transactions: $rate a second" >&2
+    else
+        measure_load "$@"
+    fi
+}
+
+# Each append grows the file, as in a log, so the flush has to write the file's size too.
+measure_disk() {
+    local began microseconds appends=200
+    began=$(date +%s%N)
+    dd if=/dev/zero of="$work/appends" bs=170 count=$appends oflag=sync status=none
+    microseconds=$((($(date +%s%N) - began) / 1000 / appends))
+    note disk idle us $microseconds
+    echo "  The disk: $microseconds us for a flushed append" >&2
+}
+
+# Most of the warm-up is unflushed, because compilers count calls, and more requests pass that way.
+for side in peer ours; do
+    echo "Warm-up of ${title[$side]}" >&2
+    start $side
+    for load in $loads; do
+        if [ "$load" = transactions ]; then transact $side "${warm_up[$side]}" >/dev/null; else run_load $side "$load" "${warm_up[$side]}"; fi
+    done
+    switch_to $side flushed
+    run_load $side produce-tiny "${warm_up[$side]}"
+    wait_for_deletion $side
+done
+
+for ((round = 1; round <= rounds; round++)); do
+    echo "Round $round of $rounds" >&2
+    for load in $loads; do
+        measure_disk
+        measure peer "$load" peer
+        for mode in flushed unflushed; do
+            switch_to ours $mode
+            measure ours "$load" $mode
+        done
+    done
+done
+
+echo >&2
+awk -F '\t' -f benchmarks/figures.awk -f benchmarks/flushed-table.awk "$work/figures"
+describe_machine "$(describe_apache_kafka)"
+echo "Medians of $rounds alternating rounds, $seconds s for each load," \
+    "after a warm-up of ${warm_up[peer]} s for each on Apache Kafka, and ${warm_up[ours]} s on Barnabas."
