@@ -29,6 +29,7 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind MirrorIncomplete = Warning("mirror-incomplete");
     public static readonly ProblemKind MirrorStale = Warning("mirror-stale");
     public static readonly ProblemKind RetentionPaused = Warning("retention-paused");
+    public static readonly ProblemKind TransactionsUnflushed = Warning("transactions-unflushed");
     public static readonly ProblemKind CertificateExpiring = Warning("certificate-expiring");
     public static readonly ProblemKind DeclarationsNotApplied = Warning("declarations-not-applied");
 

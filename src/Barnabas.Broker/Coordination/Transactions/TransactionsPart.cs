@@ -55,6 +55,7 @@ internal sealed class TransactionsPart : BackgroundPart
         Coordinator.Memory = new(Coordinator, TransactionSizes.Of, node.Memory, MemoryUse.Transactions, Tasks, logger);
         Gate = new(node.Id, Coordinator, _toCoordinators, image, () => TransactionGateSettings.Of(node.Current.Value), _metrics, node.Threads, node.Time);
         node.Checks.Add("the transactions", new TransactionCheck(node, Coordinator, partitions, peers, image).RunAsync);
+        node.Checks.AddInstant("the flushing of transactions", new FlushCheck(node.Current, partitions, image).Run);
     }
 
     public ProducerIdAllocator ProducerIds { get; }
