@@ -49,4 +49,6 @@ for _ in {1..20}; do
     sleep 0.1
 done
 kill $reader 2>/dev/null
+# An orphan would stay a zombie, because a broker that is the container's process 1 reaps nothing.
+wait $reader
 exit 0

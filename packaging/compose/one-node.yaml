@@ -6,6 +6,11 @@ services:
   kafka:
     image: barnabas
     pull_policy: never
+    # An init process reaps the orphans of health checks and of "docker exec".
+    init: true
+    restart: unless-stopped
+    # A clean stop flushes every log. By default, Docker kills the broker after ten seconds.
+    stop_grace_period: 5m
     ports:
       # Nothing asks clients to log in, so only this machine may connect.
       - "127.0.0.1:9092:9092"

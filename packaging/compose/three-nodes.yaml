@@ -3,6 +3,15 @@
 #   docker build --tag barnabas . && docker compose --file packaging/compose/three-nodes.yaml up --detach --wait
 name: barnabas-three-nodes
 
+x-node: &node
+  image: barnabas
+  pull_policy: never
+  # An init process reaps the orphans of health checks and of "docker exec".
+  init: true
+  restart: unless-stopped
+  # A clean stop flushes every log. By default, Docker kills the broker after ten seconds.
+  stop_grace_period: 5m
+
 x-environment: &environment
   # The same on all nodes. 'barnabas storage random-uuid' makes another.
   CLUSTER_ID: tUhPDcXgTYqq51kyxS8Cjg
@@ -22,8 +31,7 @@ x-environment: &environment
 # Nothing asks clients to log in, so the ports are published only to this machine.
 services:
   kafka-1:
-    image: barnabas
-    pull_policy: never
+    <<: *node
     ports:
       - "127.0.0.1:9092:9092"
     volumes:
@@ -34,8 +42,7 @@ services:
       KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,DOCKER://kafka-1:19092
 
   kafka-2:
-    image: barnabas
-    pull_policy: never
+    <<: *node
     ports:
       - "127.0.0.1:9093:9092"
     volumes:
@@ -46,8 +53,7 @@ services:
       KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9093,DOCKER://kafka-2:19092
 
   kafka-3:
-    image: barnabas
-    pull_policy: never
+    <<: *node
     ports:
       - "127.0.0.1:9094:9092"
     volumes:

@@ -15,6 +15,7 @@ if (Environment.GetEnvironmentVariable(InlineCompletions) is null && (OperatingS
     Environment.SetEnvironmentVariable(InlineCompletions, "1");
 }
 
+ProcessOne.ExitOnUnhandledException();
 if (!RuntimeFeature.IsDynamicCodeSupported && !OperatingSystem.IsWindows())
 {
     Posix.RaiseOpenFileLimit();

@@ -66,6 +66,10 @@ internal static partial class Posix
         }
     }
 
+    /// <summary>Unlike <see cref="Environment.Exit"/>, runs no handlers, which could wait for a thread that has crashed.</summary>
+    [LibraryImport("libc", EntryPoint = "_exit")]
+    public static partial void ExitAtOnce(int code);
+
     [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Access(string path, int mode);
 

@@ -9,6 +9,24 @@ internal static class StartupHook
     /// <summary>The environment variable with the file that they are written to.</summary>
     public const string File = "BARNABAS_TESTS_LOADED_ASSEMBLIES";
 
-    public static void Initialize() => AppDomain.CurrentDomain.ProcessExit += static (_, _) =>
-        System.IO.File.WriteAllLines(Environment.GetEnvironmentVariable(File)!, AppDomain.CurrentDomain.GetAssemblies().Select(static assembly => assembly.GetName().Name!));
+    /// <summary>The environment variable that instead makes the process's first output throw.</summary>
+    public const string Crash = "BARNABAS_TESTS_CRASH";
+
+    public static void Initialize()
+    {
+        if (Environment.GetEnvironmentVariable(Crash) is not null)
+        {
+            CloseOutput();
+            return;
+        }
+
+        AppDomain.CurrentDomain.ProcessExit += static (_, _) =>
+            System.IO.File.WriteAllLines(Environment.GetEnvironmentVariable(File)!, AppDomain.CurrentDomain.GetAssemblies().Select(static assembly => assembly.GetName().Name!));
+    }
+
+    private static void CloseOutput()
+    {
+        using var closed = new StringWriter();
+        Console.SetOut(closed);
+    }
 }

@@ -45,6 +45,9 @@ internal sealed partial class ComposeFile
     public IEnumerable<string> EnvironmentOf(string service) => _services[service].Environment.Select(variable =>
         $"{variable.Key}={Address().Replace(variable.Value, address => OnLoopback(service, address.Groups["host"].Value, address.Groups["port"].Value))}");
 
+    public (bool Init, string? Restart, string? StopGracePeriod) LifecycleOf(string service) =>
+        (_services[service].Init, _services[service].Restart, _services[service].StopGracePeriod);
+
     private string OnLoopback(string service, string host, string port) => host == "localhost" ? _published[port] : _addresses[(host.Length == 0 ? service : host, port)];
 
     [GeneratedRegex(@"(?<=://|@)(?<host>[\w.-]*):(?<port>\d+)")]
@@ -57,6 +60,12 @@ internal sealed partial class ComposeFile
 
     private sealed class Service
     {
+        public bool Init { get; set; }
+
+        public string? Restart { get; set; }
+
+        public string? StopGracePeriod { get; set; }
+
         public List<string> Ports { get; set; } = [];
 
         public Dictionary<string, string> Environment { get; set; } = [];

@@ -56,6 +56,16 @@ public sealed class ComposeTests : IAsyncDisposable
         Assert.All(topics.Values.SelectMany(static topic => topic.Partitions), partition => Assert.Equal(nodes, partition.Replicas.Length));
     }
 
+    [Theory]
+    [InlineData("one-node.yaml")]
+    [InlineData("three-nodes.yaml")]
+    public void Every_node_has_an_init_process_is_restarted_and_has_time_to_stop(string name)
+    {
+        ComposeFile file = new(name);
+
+        Assert.Equal((true, "unless-stopped", "5m"), Assert.Single(file.Services.Select(file.LifecycleOf).Distinct()));
+    }
+
     /// <summary>With two partitions for each internal topic instead of 50, which only saves time.</summary>
     private RealTool Start(ComposeFile file, string service, string command) => RealTool.StartCommand(
         "env",
