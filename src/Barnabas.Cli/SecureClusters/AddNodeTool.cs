@@ -52,6 +52,7 @@ internal sealed class AddNodeTool(ClusterTool cluster) : SecureClusterTool(clust
                 directory.MarkAsReplacement(node);
             }
         });
-        Show(run, plan, [node], directory.FolderOf, "Move the folder to its machine, and start it there:", $"  {StartOf(node)}");
+        string[] advice = ["Move the folder to its machine, and start it there:", $"  {StartOf(node)}", UnderSystemd];
+        Show(run, plan, [node], directory.FolderOf, advice);
     }
 }

@@ -53,6 +53,7 @@ internal sealed class InitClusterTool(ClusterTool cluster) : SecureClusterTool(c
         [
             "Move each folder to its machine, and start it there, for example:",
             $"  {StartOf(1)}",
+            UnderSystemd,
             "Then save the administrator's profile:",
             $"  barnabas profile add admin --command-config \"{profile}\"",
             "  barnabas profile use admin",

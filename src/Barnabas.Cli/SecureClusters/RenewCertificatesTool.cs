@@ -28,7 +28,11 @@ internal sealed class RenewCertificatesTool(ClusterTool cluster) : SecureCluster
                 files.Add(renewed, FileOf(node), authority.Issue(plan.HostOf(node), now));
             }
         });
-        string advice = $"Replace {ClusterPlan.KeyStore} in each node's folder with that node's new file. No restart is needed.";
+        string[] advice =
+        [
+            $"Replace {ClusterPlan.KeyStore} in each node's folder with that node's new file. No restart is needed.",
+            "Only its owner can read the file, so give it to the account that runs the node.",
+        ];
         Show(run, plan, plan.Nodes, node => Path.Combine(renewed, FileOf(node)), advice);
     }
 

@@ -9,6 +9,8 @@ namespace Barnabas.Cli.SecureClusters;
 /// <summary>A <c>barnabas cluster</c> command that writes files for a secure cluster. Created for one run.</summary>
 internal abstract class SecureClusterTool(ClusterTool cluster) : Tool
 {
+    protected const string UnderSystemd = "To run a node under systemd, see docs/operate/install.md#a-node-from-cluster-init";
+
     internal override IEnumerable<Argument> Arguments => [Root];
 
     private Argument<string?> Root { get; } = new("directory")
