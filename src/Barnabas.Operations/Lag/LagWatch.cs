@@ -19,7 +19,7 @@ internal sealed class LagWatch(AdminClient admin, TimeProvider time)
     /// <summary>Consumers commit every five seconds by default.</summary>
     public static readonly TimeSpan MinStandstill = TimeSpan.FromSeconds(6);
 
-    /// <summary>Each round is one fetch from each leader.</summary>
+    /// <summary>Each round is one fetch from each leader, or two if a transaction is open.</summary>
     private const int MaxRounds = 8;
 
     private static readonly TimeSpan Timeout = LogBoundsLookup.ShortTimeout, Interval = TimeSpan.FromSeconds(1);

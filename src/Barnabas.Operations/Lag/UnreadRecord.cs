@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Barnabas.Operations.Lag;
 
 /// <summary>The oldest record that a group has not read. Immutable.</summary>
-/// <param name="Offset">Past any transaction markers and compacted offsets.</param>
+/// <param name="Offset">Past any transaction markers, aborted records and compacted offsets.</param>
 /// <param name="Timestamp">The record's own, so a producer's wrong clock shows in its age.</param>
 internal sealed record UnreadRecord(long Offset, long Timestamp)
 {

@@ -1,4 +1,5 @@
 using Barnabas.Client;
+using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Operations.Records;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
@@ -22,17 +23,26 @@ internal sealed class UnreadSearch(TopicPartition partition, int leader, long[] 
 
     private readonly UnreadRecord?[] _records = new UnreadRecord?[offsets.Length];
 
-    /// <summary>An offset that is settled without a record has only transaction markers after it.</summary>
+    /// <summary>An offset that is settled without a record has only transaction markers and aborted records after it.</summary>
     private readonly bool[] _isSettled = new bool[offsets.Length];
     private int _asked;
     private long? _resumeAt;
     private int _bytes = FirstBytes;
 
+    /// <summary>Only a read_committed fetch names the aborted records, but it returns nothing from this offset on.</summary>
+    private long _stableOffset = long.MaxValue;
+
     /// <summary>Null once nothing is left to read.</summary>
     public BatchReader.Place? Next()
     {
         _asked = _resumeAt is null ? Choose() : _asked;
-        return _asked < 0 || _bytes > MaxBytes ? null : new BatchReader.Place(partition, leader, _resumeAt ?? offsets[_asked], _bytes);
+        if (_asked < 0 || _bytes > MaxBytes)
+        {
+            return null;
+        }
+
+        long offset = _resumeAt ?? offsets[_asked];
+        return new BatchReader.Place(partition, leader, offset, _bytes) { IsCommitted = offset < _stableOffset };
     }
 
     /// <param name="data">The response for <see cref="Next"/>.</param>
@@ -41,12 +51,19 @@ internal sealed class UnreadSearch(TopicPartition partition, int leader, long[] 
     {
         int index = _asked;
         long? next = null;
+        _stableOffset = data.LastStableOffset;
+        var aborted = new AbortedTransactions(data.AbortedTransactions ?? []);
         var batches = new RecordBatchEnumerator(data.Records.Memory.Span);
         while (index < offsets.Length && batches.MoveNext())
         {
             RecordBatchHeader batch = batches.Current;
             next = batch.NextOffset;
-            if (!batch.Attributes.IsControl && batch.LastOffset >= offsets[index])
+            bool isAborted = aborted.Contains(batch);
+            if (batch.Attributes.IsControl)
+            {
+                aborted.End(batch.ProducerId);
+            }
+            else if (!isAborted && batch.LastOffset >= offsets[index])
             {
                 index = ReadBatch(data.Records.Memory.Slice(batches.Position, batch.SizeInBytes), index);
             }
@@ -64,6 +81,9 @@ internal sealed class UnreadSearch(TopicPartition partition, int leader, long[] 
         }
 
         _resumeAt = _isSettled[_asked] ? null : next;
+
+        // An aborted transaction may be long.
+        _bytes = _resumeAt is null ? _bytes : Math.Min(_bytes * Growth, MaxBytes);
     }
 
     /// <summary>False if the record is unknown. It is null if no record follows the offset.</summary>

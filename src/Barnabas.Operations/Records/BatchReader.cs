@@ -9,8 +9,8 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Operations.Records;
 
 /// <summary>
-/// Reads a few batches from each of many partitions, with one request to each leader. Unlike a consumer, it needs no
-/// connection or lookup of its own. Thread-safe.
+/// Reads a few batches from each of many partitions, with one request to each leader and isolation level. Unlike
+/// a consumer, it needs no connection or lookup of its own. Thread-safe.
 /// </summary>
 internal sealed class BatchReader(ClusterClient cluster, TimeSpan timeout, TimeProvider time, CancellationToken cancellation)
 {
@@ -31,15 +31,15 @@ internal sealed class BatchReader(ClusterClient cluster, TimeSpan timeout, TimeP
     {
         Dictionary<TopicPartition, KafkaException> errors = [];
         var gate = new Lock();
-        await Task.WhenAll(places.GroupBy(static place => place.Leader).Select(AskAsync)).ConfigureAwait(false);
+        await Task.WhenAll(places.GroupBy(static place => (place.Leader, place.IsCommitted)).Select(AskAsync)).ConfigureAwait(false);
         return errors;
 
-        async Task AskAsync(IGrouping<int, Place> led)
+        async Task AskAsync(IGrouping<(int Leader, bool IsCommitted), Place> led)
         {
             var unanswered = led.ToDictionary(static place => place.Partition);
-            FetchRequest request = RequestFor(led, maxBytes);
+            FetchRequest request = RequestFor(led, maxBytes, led.Key.IsCommitted);
             var attempt = await _calls
-                .AskAsync<FetchResponse, FetchResponse>(led.Key, ApiKey.Fetch, _ => request, response => Take(response, unanswered), VersionWithNames)
+                .AskAsync<FetchResponse, FetchResponse>(led.Key.Leader, ApiKey.Fetch, _ => request, response => Take(response, unanswered), VersionWithNames)
                 .ConfigureAwait(false);
             KafkaException error = attempt.Failure ?? new KafkaException(ErrorCode.ThrottlingQuotaExceeded, "Your fetch quota is used up.");
             lock (gate)
@@ -88,9 +88,9 @@ internal sealed class BatchReader(ClusterClient cluster, TimeSpan timeout, TimeP
             ? $"{what} need the permission Read."
             : $"{what} were refused with {ErrorTable.Get(code).Name}.");
 
-    private static FetchRequest RequestFor(IEnumerable<Place> places, int maxBytes)
+    private static FetchRequest RequestFor(IEnumerable<Place> places, int maxBytes, bool isCommitted)
     {
-        var request = new FetchRequest { MaxWaitMs = RemoteWaitMs, MinBytes = 1, MaxBytes = maxBytes };
+        var request = new FetchRequest { MaxWaitMs = RemoteWaitMs, MinBytes = 1, MaxBytes = maxBytes, IsolationLevel = (sbyte)(isCommitted ? 1 : 0) };
         foreach (var topic in places.GroupBy(static place => place.Partition.Topic))
         {
             request.Topics.Add(new() { Topic = topic.Key });
@@ -105,5 +105,9 @@ internal sealed class BatchReader(ClusterClient cluster, TimeSpan timeout, TimeP
     }
 
     /// <summary>Where to read. A batch above <c>MaxBytes</c> arrives only as the first of its response.</summary>
-    internal readonly record struct Place(TopicPartition Partition, int Leader, long Offset, int MaxBytes);
+    internal readonly record struct Place(TopicPartition Partition, int Leader, long Offset, int MaxBytes)
+    {
+        /// <summary>Whether the response lists the aborted transactions, and ends before an open one.</summary>
+        public bool IsCommitted { get; init; }
+    }
 }

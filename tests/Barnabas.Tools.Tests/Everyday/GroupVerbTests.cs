@@ -92,6 +92,34 @@ public sealed class GroupVerbTests : Workstation
     }
 
     [Fact]
+    public async Task Aborted_records_have_no_age_but_those_of_an_open_transaction_have()
+    {
+        await FillAsync(0, 900);
+        await LinesAsync("consume orders -g billing -n 1");
+        await using var producer = Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "writer" });
+        await producer.InitTransactionsAsync();
+        await BeginAsync(600);
+        await producer.AbortTransactionAsync();
+
+        // The marker has been written once the next transaction accepts a record.
+        await BeginAsync(300);
+        Assert.EndsWith(" 5h", (await LinesAsync("groups list"))[1]);
+
+        await producer.AbortTransactionAsync();
+        await Wait.UntilAsync(async () => !(await NotesAsync("consume orders --until end")).Contains("open transaction"));
+        Assert.DoesNotContain("stuck", string.Concat(await LinesAsync("groups describe billing")));
+
+        await FillAsync(0, 190);
+        Assert.Contains("stuck at offset 5", (await LinesAsync("why group billing"))[0]);
+
+        async Task BeginAsync(int age)
+        {
+            producer.BeginTransaction();
+            await producer.SendAsync(new("orders", 0, _now - (age * MinuteMs), "key", "value"));
+        }
+    }
+
+    [Fact]
     public async Task A_new_group_gets_its_starting_point_and_moves_by_a_number()
     {
         await FillAsync(0, 4, 3, 2, 1);
