@@ -17,7 +17,8 @@ internal sealed record Condition(Func<RecordView, Verdict> Judge, string Meaning
     }
 
     /// <summary>Tries the bytes first, which settles most records without decoding anything.</summary>
-    public static bool Holds(RecordPart part, Comparison test) => test.Holds(part.Bytes) || (part.TryGetText(out var text) && test.Holds(text));
+    public static bool Holds(RecordPart part, Comparison test) =>
+        test.Holds(part.Bytes) || test.EqualsLargeInteger(part.Bytes) || (part.TryGetText(out var text) && test.Holds(text));
 
     public static bool Holds(RecordView record, ReadOnlySpan<byte> header, Comparison test) =>
         test.Holds(header) || (record.Escapes.TryUndo(header, out var text) && test.Holds(text));

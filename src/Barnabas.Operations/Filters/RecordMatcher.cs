@@ -37,7 +37,8 @@ internal sealed class RecordMatcher(RecordFilter filter, Func<RegistryCall?> reg
         Verdict verdict = filter.Judge(view);
         if (_schemas?.Outage is { } outage)
         {
-            throw new OperationException($"Stopped at offset {record.Offset} of {record.TopicPartition}. {outage} --raw filters the bytes.");
+            throw new OperationException(
+                $"Stopped at offset {record.Offset} of {record.TopicPartition}. {outage.TrimEnd('.')}. --raw filters the bytes.");
         }
 
         if (verdict == Verdict.Unknown && !_hasWarned)

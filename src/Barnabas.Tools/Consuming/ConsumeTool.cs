@@ -137,15 +137,15 @@ internal sealed class ConsumeTool : Tool
                 OnWarning = run.Context.Error.WriteLine,
             };
         bool isLatest = run.Has(Latest);
-        var reader = new RangeReader(consumer, options, missed, run.Cancellation)
-        {
-            IsWanted = record => !range.IsTooOld(record) && (matcher is null || isLatest || matcher.Matches(record)),
-        };
+        Predicate<ConsumerRecord<byte[]?, byte[]?>> matches = record => !range.IsTooOld(record) && matcher?.Matches(record) != false;
+
+        // A record that does not match still replaces its key's value.
+        var reader = new RangeReader(consumer, options, missed, run.Cancellation) { IsWanted = record => isLatest || matches(record) };
         try
         {
             if (isLatest)
             {
-                Print(run, formatter, await FindLatestAsync(run, reader, missed, range, matcher).ConfigureAwait(false));
+                Print(run, formatter, await FindLatestAsync(run, reader, missed, range, matches).ConfigureAwait(false));
             }
             else
             {
@@ -276,12 +276,12 @@ internal sealed class ConsumeTool : Tool
 
     /// <summary>A missed record may be a tombstone, so nothing is printed before the range is known to be complete.</summary>
     private async Task<IEnumerable<ConsumerRecord<byte[]?, byte[]?>>> FindLatestAsync(
-        Invocation run, RangeReader reader, MissedRecords missed, ConsumeRange range, RecordMatcher? matcher)
+        Invocation run, RangeReader reader, MissedRecords missed, ConsumeRange range, Predicate<ConsumerRecord<byte[]?, byte[]?>> matches)
     {
         long maxBytes = run.Get(MaxMemory) is not { } size
             ? LatestRecords.DefaultMaxBytes
             : Units.Bytes(size) ?? throw new UsageException($"{MaxMemory.Name} is '{size}': write a size such as 2GiB.");
-        var latest = new LatestRecords(record => matcher?.Matches(record) != false, maxBytes);
+        var latest = new LatestRecords(matches, maxBytes);
         reader.Start(range.Starts);
         await reader.ReadAsync(range.Ends, records => records.ForEach(latest.Add)).ConfigureAwait(false);
         missed.RequireNone();

@@ -58,6 +58,30 @@ public sealed class FilterTests : Workstation
     }
 
     [Fact]
+    public async Task A_large_numeric_key_is_found_and_digits_are_not_taken_for_one()
+    {
+        await using var longs = Kafka.CreateProducer<long, string>();
+        await using var integers = Kafka.CreateProducer<int, string>();
+        await longs.SendAsync(new("orders", 0, null, 1_234_567_890_123_456_789, "long"));
+        await integers.SendAsync(new("orders", 0, null, 20_000_000, "integer"));
+        await LinesAsync("produce orders -p 0 -k 1234", "digits");
+
+        Assert.Equal(["long"], await LinesAsync("consume orders --until end --key 1234567890123456789"));
+        Assert.Equal(["integer"], await LinesAsync("consume orders --until end --key 20000000"));
+        Assert.Equal(["long", "digits"], await LinesAsync("consume orders --until end --filter key!=20000000"));
+        Assert.Empty(await LinesAsync($"consume orders --until end --key {0x31323334}"));
+    }
+
+    [Fact]
+    public async Task Latest_respects_a_tombstone_whose_timestamp_is_before_the_range()
+    {
+        await LinesAsync("produce orders -p 0 --key-separator :", "a:erased\nb:kept");
+        await LinesAsync("produce orders -p 0 --input json --keep-timestamps", """{"key":"a","value":null,"timestamp":1000}""");
+
+        Assert.Equal(["kept"], await LinesAsync("consume orders --latest --since 1h"));
+    }
+
+    [Fact]
     public async Task A_search_fails_if_the_registry_does()
     {
         await RegisterAsync("orders-value", Customer, $"--url {Kafka.SchemaRegistryUrl}");
