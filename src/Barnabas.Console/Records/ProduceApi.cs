@@ -30,7 +30,7 @@ internal static class ProduceApi
             BeforeParsing = schema => schema.ParseWithin(call.SchemaMemory),
             RawAdvice = "Select \"Send without checking\" to send the record as it is.",
             HashChoice = "the field \"Partition\"",
-            TypeChoice = static part => $"the field for the {part}'s message",
+            TypeChoice = static part => $"the fields for the {part}'s version and message",
         };
         List<string> warnings = [];
         var import = new RecordImport(options, call.Registry is { } registry ? new RegistryClient(registry) : null, call.Aborted)
@@ -112,7 +112,7 @@ internal static class ProduceApi
         };
     }
 
-    /// <summary>The user has chosen the format, so the bytes are exact. The import supplies a missing Protobuf message.</summary>
+    /// <summary>The user has chosen the format, so the bytes are exact. The import supplies a missing message or key version.</summary>
     private static async Task<ExportRecord> ExactAsync(ApiCall call, NewRecord record, RecordImport? import)
     {
         var headers = new Headers((record.Headers ?? []).Select(static header =>
@@ -150,14 +150,19 @@ internal static class ProduceApi
             string? message = choice.Message;
             if (message is null && import is not null && schema.Type == SchemaType.Protobuf)
             {
-                message = await Task.Factory.StartNew(
-                    () => import.MessageFor(schema, isKey), call.Aborted, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                message = await OffloadAsync(call, () => import.MessageFor(schema, isKey));
             }
 
             var codec = new SchemaCodec(schema, new SchemaId(version.Id), message)
             {
                 Name = $"version {version.Version} of {version.Subject}",
             };
+            if (isKey && choice.Version is null && import is not null)
+            {
+                SchemaCodec latest = codec;
+                codec = await OffloadAsync(call, () => import.WithIdOfKeys(latest, choice.Subject));
+            }
+
             try
             {
                 return codec.Encode(json, headers, isKey);
@@ -168,6 +173,10 @@ internal static class ProduceApi
             }
         });
     }
+
+    /// <summary>An import blocks while it asks the registry.</summary>
+    private static Task<T> OffloadAsync<T>(ApiCall call, Func<T> lookUp) =>
+        Task.Factory.StartNew(lookUp, call.Aborted, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private static async Task<ParsedSchema> ParseAsync(ApiCall call, RegistryClient registry, RemoteVersion version)
     {

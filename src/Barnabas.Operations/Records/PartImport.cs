@@ -66,6 +66,11 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     /// <inheritdoc cref="TypeChoice.MessageFor"/>
     public string? MessageFor(ParsedSchema schema) => schemas is null ? null : Explaining(() => Choice.MessageFor(schema));
 
+    /// <summary>For a key that would get the latest version of <paramref name="subject"/>.</summary>
+    /// <exception cref="FormatException">The newest keys of that type have several ids.</exception>
+    public SchemaCodec WithIdOfKeys(SchemaCodec latest, string subject) =>
+        schemas is null ? latest : Explaining(() => Choice.WithIdOfKeys(latest, isOwn: subject == schemas.Subject, prefersGuid: false));
+
     /// <summary><c>isExported</c> says that the part comes from a topic, where its text was all of its bytes.</summary>
     /// <exception cref="FormatException">The part is refused.</exception>
     public byte[]? BytesOf(in ExportPart part, Headers headers, bool isExported = false)
@@ -86,6 +91,8 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     }
 
     private static bool TakesStrings(SchemaCodec codec) => codec.Schema.Example(null)?.GetValueKind() == JsonValueKind.String;
+
+    private static bool IsBinary(ReadOnlySpan<byte> bytes) => bytes.ContainsAnyInRange((byte)'\0', (byte)'\b') || !Utf8.IsValid(bytes);
 
     private T Explaining<T>(Func<T> lookUp)
     {
@@ -117,7 +124,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
 
         if (part.Schema is null && !HasSchema)
         {
-            NotePlain();
+            NotePlain(text);
             return text;
         }
 
@@ -127,7 +134,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     }
 
     /// <summary>Without a registry's confirmation, the look of the newest records justifies only a warning.</summary>
-    private void NotePlain()
+    private void NotePlain(byte[] text)
     {
         if (_isPlain)
         {
@@ -135,17 +142,25 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         }
 
         _isPlain = true;
+        string bytesAdvice = $"To send other bytes, use --input json with {_name}Base64.";
         if (Format.AreLongs)
         {
-            warn($"The newest {_name}s of {options.Topic} look like 64-bit numbers, but text is sent as it is. "
-                + $"To send other bytes, use --input json with {_name}Base64.");
+            warn($"The newest {_name}s of {options.Topic} look like 64-bit numbers, but text is sent as it is. {bytesAdvice}");
         }
-        else if (_seemsEncoded && Array.TrueForAll(_sample, static part => part.TryFrame(out _)))
+        else if (MostOfSample(static part => part.TryFrame(out _)))
         {
             warn($"The newest {_name}s of {options.Topic} seem to have a schema, but it was not found, so text is sent as it is. "
                 + "Name their registry with --schema-registry, or add --raw.");
         }
+        else if (isKey && !IsBinary(text) && MostOfSample(static part => !part.IsCut && IsBinary(part.Bytes)))
+        {
+            warn($"The newest keys of {options.Topic} are binary, such as numbers, so a key that is sent as text matches none of them. "
+                + bytesAdvice);
+        }
     }
+
+    /// <summary>Not all, because an earlier run may have added text despite the warning.</summary>
+    private bool MostOfSample(Func<SampledPart, bool> holds) => 2 * _sample.Count(holds) > _sample.Length;
 
     /// <summary>A topic without schemas does not depend on the registry.</summary>
     private byte[] Unchecked(in ExportPart part, byte[] text, Headers headers)

@@ -61,6 +61,9 @@ internal sealed class RecordImport
     /// <inheritdoc cref="TypeChoice.MessageFor"/>
     public string? MessageFor(ParsedSchema schema, bool isKey) => (isKey ? _keys : _values).MessageFor(schema);
 
+    /// <inheritdoc cref="PartImport.WithIdOfKeys"/>
+    public SchemaCodec WithIdOfKeys(SchemaCodec latest, string subject) => _keys.WithIdOfKeys(latest, subject);
+
     /// <summary>For plain input, which has no timestamp or partition of its own. Does not change the headers.</summary>
     /// <exception cref="FormatException">The record is refused. The message says why, and how to override the check.</exception>
     public ProducerRecord<byte[]?, byte[]?> Prepare(byte[]? key, byte[]? value, Headers? headers)

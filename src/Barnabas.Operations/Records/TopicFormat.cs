@@ -39,6 +39,10 @@ internal sealed class TopicFormat
     /// <summary>Whether the topic has records with this schema, although its subject lacks their type.</summary>
     public bool Borrows(SchemaId id) => Array.Exists(_all, type => type.Id == id && !type.IsOwn);
 
+    /// <summary>Each way in which the parts name a schema, newest first.</summary>
+    public RecordType[] IdsOf(Func<RecordType, bool> isWanted) =>
+        [.. _all.Where(isWanted).DistinctBy(static type => (type.Id, type.UsesHeader, type.Message))];
+
     private static RecordType? TypeOf(SampledPart part, TargetSchemas? schemas)
     {
         try

@@ -16,10 +16,10 @@ internal sealed class TopicSample(int partitionCount)
     private const int SampleSize = 10, MaxKeys = 30, MaxPartitions = 32, PartitionBytes = 128 << 10;
     private const int MaxBatchBytes = 8 << 20, MaxOpenedBytes = 64 << 20;
 
-    /// <summary>How far the search goes back past tombstones and records without a key.</summary>
+    /// <summary>How far the search goes back past tombstones, records without a key, and keys that fit both hashes.</summary>
     private const int MaxRecords = 1000;
 
-    private readonly List<SampledPart> _keys = [], _values = [];
+    private readonly List<SampledPart> _keys = [], _values = [], _distinctKeys = [];
     private long _openedBytes;
 
     /// <summary>For records that need no sample.</summary>
@@ -30,7 +30,10 @@ internal sealed class TopicSample(int partitionCount)
 
     /// <summary>Each key once. They are more than <see cref="PartsOf"/> returns, because a key may fit a hash by chance.</summary>
     public IEnumerable<SampledPart> Keys =>
-        NewestFirst(_keys).DistinctBy(static key => (Crc32.Compute(key.Bytes), key.FitsMurmur2, key.FitsCrc32)).Take(MaxKeys);
+        NewestFirst(_distinctKeys).DistinctBy(static key => (Crc32.Compute(key.Bytes), key.FitsMurmur2, key.FitsCrc32)).Take(MaxKeys);
+
+    /// <summary>Whether the keys so far leave the hash open.</summary>
+    private bool LacksHash => partitionCount > 1 && _distinctKeys.TrueForAll(static key => key is { FitsMurmur2: true, FitsCrc32: true });
 
     /// <summary>A producer needs no right to read, so a failure only leaves a <see cref="Gap"/>.</summary>
     public static async Task<TopicSample> ReadAsync(AdminClient admin, Target topic, TimeProvider time, CancellationToken cancellation)
@@ -47,7 +50,7 @@ internal sealed class TopicSample(int partitionCount)
             .ToList();
         var reader = new BatchReader(admin.Cluster, topic.Timeout, time, cancellation);
         await SampleAsync(SampleSize).ConfigureAwait(false);
-        bool lacksParts = sample._values.Count == 0 || (topic.NeedsKeys && sample._keys.Count == 0);
+        bool lacksParts = sample._values.Count == 0 || (topic.NeedsKeys && (sample._keys.Count == 0 || sample.LacksHash));
         if (lacksParts && error is null && logs.Exists(static log => log.End - log.Start > SampleSize))
         {
             await SampleAsync(MaxRecords).ConfigureAwait(false);
@@ -61,12 +64,10 @@ internal sealed class TopicSample(int partitionCount)
 
         async Task SampleAsync(int count)
         {
-            bool takesKeys = sample._keys.Count == 0;
-            bool takesValues = sample._values.Count == 0;
+            var lacks = (Keys: sample._keys.Count == 0, Values: sample._values.Count == 0, Hash: sample.LacksHash);
             var places = logs.Select(
                 log => new BatchReader.Place(log.Id, topic.Leaders[log.Id], Math.Max(log.Start, log.End - count), PartitionBytes));
-            var errors = await reader.ReadAsync(places, MaxBytes, (place, data) => sample.Add(place, data, takesKeys, takesValues))
-                .ConfigureAwait(false);
+            var errors = await reader.ReadAsync(places, MaxBytes, (place, data) => sample.Add(place, data, lacks)).ConfigureAwait(false);
             error ??= errors.Values.FirstOrDefault();
         }
     }
@@ -77,7 +78,7 @@ internal sealed class TopicSample(int partitionCount)
     private static IEnumerable<SampledPart> NewestFirst(IEnumerable<SampledPart> parts) =>
         parts.Reverse().OrderByDescending(static part => part.Timestamp);
 
-    private void Add(BatchReader.Place place, FetchResponse.PartitionData data, bool takesKeys, bool takesValues)
+    private void Add(BatchReader.Place place, FetchResponse.PartitionData data, (bool Keys, bool Values, bool Hash) lacks)
     {
         List<SampledPart> keys = [], values = [];
         var batches = new RecordBatchEnumerator(data.Records.Memory.Span);
@@ -89,8 +90,10 @@ internal sealed class TopicSample(int partitionCount)
             }
         }
 
-        _keys.AddRange(keys.TakeLast(takesKeys ? SampleSize : 0));
-        _values.AddRange(values.TakeLast(takesValues ? SampleSize : 0));
+        _keys.AddRange(keys.TakeLast(lacks.Keys ? SampleSize : 0));
+        _values.AddRange(values.TakeLast(lacks.Values ? SampleSize : 0));
+        var distinct = Enumerable.Reverse(keys).DistinctBy(static key => Crc32.Compute(key.Bytes));
+        _distinctKeys.AddRange(distinct.Take(lacks.Hash ? SampleSize : 0).Reverse());
     }
 
     private void ReadBatch(ReadOnlyMemory<byte> batch, BatchReader.Place place, List<SampledPart> keys, List<SampledPart> values)

@@ -29,11 +29,14 @@ internal sealed class TypeChoice(string part, ImportOptions options, TargetSchem
 
         if (format.Types is [{ IsOwn: false } borrowed])
         {
-            NoteFollowing(borrowed.Codec.Name);
-            return borrowed.Codec;
+            SchemaCodec codec = WithIdOfKeys(borrowed.Codec, isOwn: false, prefersGuid);
+            NoteFollowing(codec.Name);
+            return codec;
         }
 
-        return schemas.CodecFor(null, prefersGuid) is { } latest ? WithMessage(latest, MessageFor(latest.Schema)) : null;
+        return schemas.CodecFor(null, prefersGuid) is { } latest
+            ? WithIdOfKeys(WithMessage(latest, MessageFor(latest.Schema)), isOwn: true, prefersGuid)
+            : null;
     }
 
     /// <param name="name">A type of the newest records, a Protobuf message, a subject or a schema's id.</param>
@@ -41,6 +44,11 @@ internal sealed class TypeChoice(string part, ImportOptions options, TargetSchem
     /// <exception cref="FormatException">There is no such type.</exception>
     public SchemaCodec Find(string name, bool prefersGuid)
     {
+        if (format.IdsOf(type => $"{type.Id}" == name) is [var newest, ..] numbered)
+        {
+            return Array.TrueForAll(numbered, type => type.Message == newest.Message) ? newest.Codec : throw Disagreement(numbered);
+        }
+
         RecordType[] called = Array.FindAll(format.Types, type => type.IsCalled(name));
         if (called.Length > 1)
         {
@@ -49,12 +57,13 @@ internal sealed class TypeChoice(string part, ImportOptions options, TargetSchem
 
         if (called is [{ IsOwn: false } borrowed])
         {
-            return borrowed.Codec;
+            return WithIdOfKeys(borrowed.Codec, isOwn: false, prefersGuid);
         }
 
         if (schemas.CodecFor(null, prefersGuid) is { } latest && (latest.Schema.Name == name || called is [_] || HasMessage(latest.Schema, name)))
         {
-            return WithMessage(latest, latest.Schema.Type == SchemaType.Protobuf ? called.FirstOrDefault()?.Message ?? name : null);
+            string? chosen = latest.Schema.Type == SchemaType.Protobuf ? called.FirstOrDefault()?.Message ?? name : null;
+            return WithIdOfKeys(WithMessage(latest, chosen), isOwn: true, prefersGuid);
         }
 
         if ((schemas.CodecOf($"{options.Topic}-{name}", prefersGuid) ?? schemas.CodecOf(name, prefersGuid) ?? ById(name)) is { } named)
@@ -90,6 +99,40 @@ internal sealed class TypeChoice(string part, ImportOptions options, TargetSchem
 
         NoteFollowing(only.Name);
         return only.Message;
+    }
+
+    /// <summary>
+    /// Compaction and the hash compare a key's bytes, so another version's id, or an id in another place, would make another
+    /// key. Values keep the usual codec.
+    /// </summary>
+    /// <param name="usual">The latest version of the chosen type.</param>
+    /// <param name="isOwn">Whether that version is of the topic's subject.</param>
+    /// <param name="prefersGuid">Whether the user wants the id in a header.</param>
+    /// <exception cref="FormatException">The newest keys of that type have several ids.</exception>
+    public SchemaCodec WithIdOfKeys(SchemaCodec usual, bool isOwn, bool prefersGuid)
+    {
+        if (part != "key")
+        {
+            return usual;
+        }
+
+        RecordType[] ids = format.IdsOf(
+            type => type.IsOwn == isOwn && (type is { IsOwn: true, Message: null } || type.Name == (usual.Message ?? usual.Schema.Name)));
+        if (ids.Length > 1)
+        {
+            string list = string.Join(", ", ids.Select(static type => type.UsesHeader ? $"{type.Id} in a header" : $"{type.Id}"));
+            throw new FormatException($"the newest keys of {options.Topic} have several schema ids: {list}. "
+                + $"A record replaces only those whose key has the same id. Choose one with {Flag}.");
+        }
+
+        if (ids is not [var only] || (prefersGuid && !only.UsesHeader)
+            || (only.Id == usual.Id && only.UsesHeader == (usual.UsesHeader || prefersGuid)))
+        {
+            return usual;
+        }
+
+        NoteFollowing(only.UsesHeader ? $"{only.Codec.Name} with the id in a header" : only.Codec.Name);
+        return only.Codec;
     }
 
     private static SchemaCodec WithMessage(SchemaCodec codec, string? message) =>

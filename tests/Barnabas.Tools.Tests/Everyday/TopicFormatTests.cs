@@ -9,6 +9,7 @@ using Barnabas.Client.Records;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Records;
 using Barnabas.Testing.Fakes;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -72,6 +73,84 @@ public sealed class TopicFormatTests : Workstation
         Assert.Contains("need the permission Read", result.Error);
         Assert.Contains("partition 0", result.Out);
         Assert.DoesNotContain("Read", await NotesAsync("produce orders", "a"));
+    }
+
+    [Fact]
+    public async Task Busy_keys_that_fit_both_hashes_do_not_hide_the_hash_of_the_others()
+    {
+        await FillKeysAsync(new Crc32Partitioner());
+        var busy = Enumerable.Range(0, 100).Select(static number => Encoding.UTF8.GetBytes($"busy-{number}"))
+            .Where(static key => Murmur2.Partition(key, 3) == Crc32.Compute(key) % 3)
+            .DistinctBy(static key => Murmur2.Partition(key, 3));
+        await using var producer = Kafka.CreateProducer<byte[]?, byte[]?>();
+        await Task.WhenAll(busy.SelectMany(static key => Enumerable.Repeat(key, 20))
+            .Select(key => producer.SendAsync(new("orders", null, null, key, null))));
+
+        await LinesAsync($"{Tombstones} --raw", Erasure);
+
+        Assert.Equal(0, await MissedAsync());
+    }
+
+    [Theory]
+    [InlineData("orders-key", false)]
+    [InlineData("orders-key", true)]
+    [InlineData("orders-shop.User", false)]
+    public async Task A_key_keeps_the_schema_id_of_the_newest_keys_because_the_id_is_part_of_it(string subject, bool isInHeader)
+    {
+        await using var http = await ServeAsync();
+        byte[] used = await RegisterAsync(subject, RecordOf("User"));
+        byte[] latest = await RegisterAsync(subject, RecordOf("User").Replace("\"fields\"", "\"doc\":\"A user.\",\"fields\""));
+        byte[] key = isInHeader ? [2, .. "b"u8] : [.. used, 2, .. "b"u8];
+        await using var producer = Kafka.CreateProducer<byte[]?, byte[]?>();
+        await producer.SendAsync(new("orders", 0, null, key, [.. "a"u8], isInHeader ? new Headers().Add("__key_schema_id", used) : null));
+        string erase = $"produce orders -p 0 -k {Line} --null-marker NULL";
+        object form = new { key = Encoding.UTF8.GetBytes(Line), keySchema = new { subject }, value = (byte[]?)null, partition = 0, checkSchemas = true };
+
+        Assert.Contains($"(schema {used[4]})", await NotesAsync(erase, "NULL"));
+        Assert.Contains($"(schema {used[4]})", await PostAsync(form, HttpStatusCode.OK));
+        await LinesAsync($"{erase} --key-schema User", "NULL");
+        await LinesAsync($"{erase} --key-schema {subject}", "NULL");
+        Assert.Matches("several schema ids.*--key-schema", await ErrorAsync(erase, "NULL"));
+        Assert.Contains("several schema ids", await PostAsync(form, HttpStatusCode.Conflict));
+        await LinesAsync($"{erase} --key-schema {used[4]}", "NULL");
+
+        Assert.Equal([key, key, key, key, [.. latest, 2, .. "b"u8], key], (await ReadAsync("orders")).Select(static one => one.Key));
+    }
+
+    [Fact]
+    public async Task A_chosen_id_wins_over_the_latest_version_of_a_schema_without_a_name()
+    {
+        await using var http = await ServeAsync();
+        byte[] first = await RegisterAsync("orders-value", "\"int\"");
+        await RegisterAsync("orders-value", "\"long\"");
+        await FillAsync([.. first, 2]);
+
+        await LinesAsync($"produce orders -p 0 --value-schema {first[4]}", "2");
+
+        Assert.Equal([.. first, 4], (await ReadAsync("orders"))[^1].Value);
+    }
+
+    [Theory]
+    [InlineData("00000007")]
+    [InlineData("112210F47DE98115")]
+    public async Task Text_among_binary_keys_causes_a_warning(string hex)
+    {
+        await using var producer = Kafka.CreateProducer<byte[]?, byte[]?>();
+        byte[] key = Convert.FromHexString(hex);
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => producer.SendAsync(new("orders", 0, null, key, [.. "a"u8]))));
+
+        Assert.Contains("keyBase64", await NotesAsync("produce orders -p 0 -k 7", "a"));
+        Assert.Contains("keyBase64", await NotesAsync("produce orders -p 0 -k 7", "a"));
+        Assert.DoesNotContain("keyBase64", await NotesAsync("produce orders -p 0 -k 7 --raw", "a"));
+    }
+
+    [Fact]
+    public async Task One_plain_record_does_not_silence_the_warning_about_an_unknown_schema()
+    {
+        byte[] encoded = [0, 0, 0, 0, 99, 2, .. "a"u8];
+        await FillAsync(encoded, encoded, [.. "plain"u8]);
+
+        Assert.Contains("seem to have a schema", await NotesAsync("produce orders -p 0", "text"));
     }
 
     [Fact]
