@@ -96,10 +96,11 @@ internal sealed class OidcClient : IDisposable
     /// <exception cref="Refusal">The provider has not decided.</exception>
     public async Task<(ProviderTokens? Tokens, string? Error)> RefreshAsync(string refreshToken, string? scopes, CancellationToken cancellation)
     {
-        // Entra ID needs the scopes if one application is both the client and the resource. Other providers refuse any scope here.
-        var result = await RedeemAsync(refreshToken, scopes, cancellation);
+        // Entra ID needs the scopes if one application is both the client and the resource. Other providers must not get them:
+        // Keycloak does not list all granted scopes, and would drop the unlisted ones.
+        var result = await RedeemAsync(refreshToken, scopes: null, cancellation);
         return scopes is not null && result.Error is "invalid_scope" or "invalid_request"
-            ? await RedeemAsync(refreshToken, scopes: null, cancellation)
+            ? await RedeemAsync(refreshToken, scopes, cancellation)
             : result;
     }
 
