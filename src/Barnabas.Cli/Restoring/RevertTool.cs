@@ -174,15 +174,14 @@ internal sealed class RevertTool : Tool
         return copy;
     }
 
-    private static IEnumerable<string> DoubtOf(long keys, bool isAfterBackup)
-    {
-        yield return $"The backup may lack the last correct value of {RestoreWords.Count(keys, "key")}, because compaction has removed "
-            + "records that were written around that time.";
-        if (isAfterBackup)
-        {
-            yield return "If the topic has transactions, the records may only seem to be missing. Try again after the next restore point.";
-        }
-    }
+    /// <summary>After the end of the backup, the markers of transactions look like removed records.</summary>
+    private static string[] DoubtOf(long keys, bool isAfterBackup) =>
+    [
+        $"The backup may lack the last correct value of {RestoreWords.Count(keys, "key")}.",
+        isAfterBackup
+            ? "The backup does not reach that time yet. Try again after the next restore point, usually in a minute."
+            : "Compaction has removed records that were written around that time.",
+    ];
 
     private void RefuseUnlessAccepted(Invocation run, IEnumerable<string> losses)
     {
