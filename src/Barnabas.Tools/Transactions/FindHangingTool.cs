@@ -42,7 +42,9 @@ internal sealed class FindHangingTool(Connection connection) : Tool
         if (found.Count > 0)
         {
             var known = await search.AwaitingMarkersAsync(found.Select(static one => one.Producer.ProducerId)).ConfigureAwait(false);
-            found.RemoveAll(one => known.Contains((one.Partition, one.Producer.ProducerId)));
+
+            // After a power failure, a coordinator may be back in an earlier transaction, whose marker the partition would refuse.
+            found.RemoveAll(one => known[(one.Partition, one.Producer.ProducerId)].Any(epoch => epoch >= one.Producer.ProducerEpoch));
         }
 
         var listing = new Listing("Hanging transactions", "Topic", "Partition", "Producer Id", "Producer Epoch", "Coordinator Epoch", "Start Offset", "Last Timestamp", "Duration Minutes");

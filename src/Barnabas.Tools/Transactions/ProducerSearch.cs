@@ -41,18 +41,16 @@ internal sealed class ProducerSearch(IAdminClient admin, CancellationToken cance
         return found;
     }
 
-    /// <summary>The partitions to which coordinators will write a marker for these producers.</summary>
-    public async Task<HashSet<(TopicPartition Partition, long ProducerId)>> AwaitingMarkersAsync(IEnumerable<long> producers)
+    /// <summary>The partitions to which coordinators will write a marker for these producers, with the producers' epochs there.</summary>
+    public async Task<ILookup<(TopicPartition Partition, long ProducerId), int>> AwaitingMarkersAsync(IEnumerable<long> producers)
     {
         var listed = await admin.ListTransactionsAsync(new() { ProducerIds = [.. producers] }, cancellation).ConfigureAwait(false);
         var described = await admin.DescribeTransactionsAsync(listed.Select(static one => one.TransactionalId), null, cancellation).ConfigureAwait(false);
-        return
-        [
-            .. from one in listed
-               let outcome = described[one.TransactionalId]
-               where outcome.Error?.Code != ErrorCode.TransactionalIdNotFound
-               from partition in outcome.Value.Partitions
-               select (partition, one.ProducerId),
-        ];
+        var awaited = from one in listed
+                      let outcome = described[one.TransactionalId]
+                      where outcome.Error?.Code != ErrorCode.TransactionalIdNotFound
+                      from partition in outcome.Value.Partitions
+                      select (Key: (partition, one.ProducerId), Epoch: (int)outcome.Value.ProducerEpoch);
+        return awaited.ToLookup(static one => one.Key, static one => one.Epoch);
     }
 }

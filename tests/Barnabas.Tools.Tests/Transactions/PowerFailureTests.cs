@@ -35,16 +35,22 @@ public sealed class PowerFailureTests
         await Until.ReachedAsync("the open log has the setting", () => Task.FromResult(state.Config.FlushMessages == 1));
     }
 
-    [Fact]
-    public async Task A_transaction_that_its_coordinator_has_lost_is_aborted_and_a_new_id_continues()
+    [Theory]
+    [InlineData("CompleteCommit")]
+    [InlineData("Ongoing")]
+    public async Task A_transaction_that_its_coordinator_has_lost_is_aborted_and_a_new_id_continues(string stateOfEarlierOne)
     {
         await using var cluster = await StartAsync();
         var person = new OnCall(cluster.BootstrapServers);
         string segment = Path.Combine(cluster.DataDirectory, "__transaction_state-0", $"{0:D20}.log");
         var lost = await TransactionalAsync(cluster, "billing");
-        await CommitAsync(lost, Topic, "debit 1", "credit 1");
+        lost.BeginTransaction();
+        await lost.SendAsync(new ProducerRecord<string, string>(Topic, "key", "debit 1"));
+        await lost.SendAsync(new ProducerRecord<string, string>(Topic, "key", "credit 1"));
+        long whileOngoing = cluster.Disk.FileLength(segment);
+        await lost.CommitTransactionAsync();
         await person.ReadsAsync("transactions describe --transactional-id billing", "CompleteCommit");
-        long flushed = cluster.Disk.FileLength(segment);
+        long flushed = stateOfEarlierOne == "Ongoing" ? whileOngoing : cluster.Disk.FileLength(segment);
         lost.BeginTransaction();
         await lost.SendAsync(new ProducerRecord<string, string>(Topic, "key", "debit 2"));
 
@@ -57,7 +63,9 @@ public sealed class PowerFailureTests
 
         await cluster.Node(1).StartAgainAsync();
 
+        await person.ReadsAsync("transactions describe --transactional-id billing", stateOfEarlierOne);
         await person.ReadsAsync(StepOf("find-hanging"), Topic);
+        Assert.Equal("debit 2\n", await person.RunAsync(StepOf("console-consumer").Replace("--timeout-ms 5000", "--max-messages 1")));
         await person.RunAsync(StepOf("abort"));
         await using var renamed = await TransactionalAsync(cluster, "billing-2");
         await CommitAsync(renamed, Topic, "debit 3", "credit 3");
@@ -68,7 +76,8 @@ public sealed class PowerFailureTests
     private static string StepOf(string verb)
     {
         string page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "operate", "power-failures.md"));
-        return $"transactions {Regex.Match(page, $@"barnabas transactions --bootstrap-server \S+ ({verb} [^\r\n]+)").Groups[1].Value}";
+        string command = Regex.Match(page, $@"(?m)^    barnabas (.*\b{verb} [^\r\n]+)").Groups[1].Value;
+        return command.Replace(" --bootstrap-server localhost:9092", "");
     }
 
     private static async Task<KafkaCluster> StartAsync()
@@ -81,7 +90,7 @@ public sealed class PowerFailureTests
 
     private static async Task<KafkaProducer<string, string>> TransactionalAsync(KafkaCluster cluster, string id)
     {
-        var producer = cluster.CreateProducer<string, string>(new ProducerOptions { TransactionalId = id });
+        var producer = cluster.CreateProducer<string, string>(new ProducerOptions { TransactionalId = id, TransactionTimeoutMs = 600_000 });
         await producer.InitTransactionsAsync();
         return producer;
     }
