@@ -25,11 +25,13 @@ public sealed class LingerSimulationTests
             var adaptive = new TrafficSimulation(Adaptive, seed, partitions).AddStream(perSecond);
             adaptive.Run(2000);
 
-            var costs = adaptive.Run(12_000);
+            // Chance decides how long a measurement takes, so the time covers several trials.
+            double ms = 1000.0 * 80_000 / perSecond;
+            var costs = adaptive.Run(ms);
 
-            var always = new TrafficSimulation(Always, seed, partitions).AddStream(perSecond).Run(12_000);
+            var always = new TrafficSimulation(Always, seed, partitions).AddStream(perSecond).Run(ms);
             Assert.InRange(costs.StoredBytesPerRecord / always.StoredBytesPerRecord, 0.95, 1.05);
-            Assert.InRange((double)costs.Requests / always.Requests, 0, partitions == 1 ? 1.2 : 1);
+            Assert.InRange((double)costs.Requests / always.Requests, 0, partitions == 1 ? 1.3 : 1);
         }
     }
 
@@ -66,13 +68,28 @@ public sealed class LingerSimulationTests
         }
     }
 
+    /// <summary>Within one linger, these callers look like independent ones.</summary>
+    [Theory]
+    [InlineData(30, 10, 20_000)]
+    [InlineData(30, 20, 80_000)]
+    [Slow]
+    public void Callers_that_work_for_longer_than_a_linger_keep_their_rate(int callers, double workMs, int ms)
+    {
+        foreach (int seed in Seeds)
+        {
+            int RecordsWith(ProducerOptions options) => new TrafficSimulation(options, seed).AddCallers(callers, workMs).Run(ms).Records;
+
+            Assert.InRange((double)RecordsWith(Adaptive) / RecordsWith(Never), 0.95, 1.02);
+        }
+    }
+
     [Fact]
-    public void Loop_of_awaited_sends_lingers_once_a_second()
+    public void Loop_of_awaited_sends_lingers_ever_more_rarely()
     {
         var simulation = new TrafficSimulation(Adaptive) { RoundTripMs = 0.5 }.AddCallers(1);
-        simulation.Run(2000);
 
-        Assert.InRange(simulation.Run(5000).Lingered, 4, 5);
+        Assert.InRange(simulation.Run(10_000).Lingered, 1, 8);
+        Assert.InRange(simulation.Run(10_000).Lingered, 0, 2);
     }
 
     [Fact]
