@@ -17,6 +17,6 @@ public sealed class RelayMetricsTests
         });
 
         IReadOnlyList<double> boundaries = delay?.Advice?.HistogramBucketBoundaries ?? [];
-        Assert.Equal([0.005, 10_000], boundaries.Take(1).Concat(boundaries.TakeLast(1)));
+        Assert.Equal([0, 0.005, 10_000], boundaries.Take(2).Concat(boundaries.TakeLast(1)));
     }
 }

@@ -8,12 +8,6 @@ namespace Barnabas.Client.Outbox.Relaying;
 /// <summary>The instruments of one outbox. Thread-safe.</summary>
 internal sealed class RelayMetrics : IDisposable
 {
-    /// <summary>Records wait out an outage here, so the boundaries go on beyond those of an operation.</summary>
-    private static readonly InstrumentAdvice<double> DelayBuckets = new()
-    {
-        HistogramBucketBoundaries = [.. HistogramBuckets.Seconds.HistogramBucketBoundaries!, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000],
-    };
-
     private readonly Meter _meter = new("Barnabas.Client.Outbox");
     private readonly KeyValuePair<string, object?> _outbox;
     private readonly Histogram<double> _delay;
@@ -23,7 +17,7 @@ internal sealed class RelayMetrics : IDisposable
     {
         _outbox = new("barnabas.outbox.name", outbox);
         _delay = _meter.CreateHistogram(
-            "barnabas.outbox.delay", "s", "How long the oldest record of each committed batch was in the outbox.", advice: DelayBuckets);
+            "barnabas.outbox.delay", "s", "How long the oldest record of each committed batch was in the outbox.", advice: HistogramBuckets.Seconds);
         _refused = _meter.CreateCounter<long>("barnabas.outbox.refused.messages", "{message}", "Records that were refused for good.");
     }
 

@@ -24,7 +24,7 @@ internal sealed class ConsumerMetrics : IDisposable
         _fetches = _meter.CreateCounter<long>("fetch-total", "{request}", "Fetch requests that got a response.");
         _records = _meter.CreateCounter<long>("records-consumed-total", "{record}", "Records returned to the application.");
         _latency = _meter.CreateHistogram<double>("fetch-latency", "ms", "Time from a fetch request to its response.");
-        _size = _meter.CreateHistogram("fetch-size", "By", "Bytes of the batches in one response.", advice: HistogramBuckets.Bytes);
+        _size = _meter.CreateHistogram("fetch-size", "By", "Bytes of the batches in one response.", advice: HistogramBuckets.Bytes<long>());
         var lagAndLead = new LagAndLead(assignment, options.IsolationLevel);
         Pushed = new(options, assignment, lagAndLead);
         _meter.CreateObservableGauge("records-lag", lagAndLead.Lags, "{record}", "Records of a partition not yet returned to the application.");

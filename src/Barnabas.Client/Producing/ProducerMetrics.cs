@@ -14,11 +14,7 @@ internal sealed class ProducerMetrics : IDisposable
 {
     public const string MeterName = KafkaTelemetry.ProducerMeterName;
 
-    /// <summary>The powers of two from 128 bytes to 16 MiB.</summary>
-    private static readonly InstrumentAdvice<int> Bytes = new()
-    {
-        HistogramBucketBoundaries = [.. Enumerable.Range(7, 18).Select(static power => 1 << power)],
-    };
+    private static readonly InstrumentAdvice<int> Bytes = HistogramBuckets.Bytes<int>();
 
     private readonly Meter _meter;
     private readonly Counter<long> _sent;

@@ -42,8 +42,10 @@ public sealed class ConventionTests(Cluster cluster)
         await spans.NamedAsync("process " + topic);
 
         double[] conventions = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10];
-        Assert.Equal(conventions, BoundariesOf<double>(static one => one.Name == "messaging.process.duration"));
-        Assert.Equal(conventions, BoundariesOf<double>(static one => one.Description == "Duration of polls that returned records."));
+        double[] defaults = [0, 5, 10, 25, 50, 75, 100, 250, 500, 750, 1000, 2500, 5000, 7500, 10_000];
+        double[] both = [.. conventions.Union(defaults).Order()];
+        Assert.Equal(both, BoundariesOf<double>(static one => one.Name == "messaging.process.duration"));
+        Assert.Equal(both, BoundariesOf<double>(static one => one.Description == "Duration of polls that returned records."));
         Assert.Equal(64 << 20, BoundariesOf<long>(static one => one.Name == "fetch-size")?[^1]);
         Assert.Equal(
             ["messaging.system", "messaging.operation.name", "messaging.consumer.group.name", "messaging.destination.name"],

@@ -99,9 +99,9 @@ public sealed class ProducerTelemetryTests : IAsyncLifetime
         listener.Start();
 
         var duration = instruments.OfType<Histogram<double>>().First(static one => one.Name == Duration && one.Description!.Contains("batch's outcome"));
-        Assert.Equal([0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10], duration.Advice!.HistogramBucketBoundaries);
+        Assert.Equal([0, 0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10], duration.Advice!.HistogramBucketBoundaries!.Take(15));
         var sizes = instruments.Where(IsOwn).OfType<Histogram<int>>().Select(static size => size.Advice!.HistogramBucketBoundaries!);
-        Assert.Equal([(128, 16 << 20), (128, 16 << 20)], sizes.Select(static bounds => (bounds[0], bounds[^1])));
+        Assert.Equal([(0, 64 << 20), (0, 64 << 20)], sizes.Select(static bounds => (bounds[0], bounds[^1])));
     }
 
     [Fact]
