@@ -21,6 +21,8 @@ public static class OnApacheKafka
 
     public sealed class Members(ApacheTarget target) : MemberSuite(target);
 
+    public sealed class StoredOffsets(ApacheTarget target) : StoredOffsetSuite(target);
+
     public sealed class Queues(ApacheTarget target) : ShareConsumerSuite(target);
 
     public sealed class Tables(ApacheTarget target) : TableSuite(target);
