@@ -70,6 +70,23 @@ public sealed class TableContentTests
     }
 
     [Fact]
+    public void A_new_copy_reports_another_record_also_if_its_value_claims_to_be_equal()
+    {
+        var old = new TableContent<int, int>();
+        Row kept = RowOf(key: 1, partition: 0, offset: 0, timestamp: 1);
+        old.Apply(kept, nowMs: 0);
+        old.Apply(RowOf(key: 2, partition: 0, offset: 1, timestamp: 1), nowMs: 0);
+        _content.Apply(kept, nowMs: 0);
+        _content.Apply(RowOf(key: 2, partition: 0, offset: 1, timestamp: 2), nowMs: 0);
+        List<int> changed = [];
+        _content.OnChange = (key, _, _) => changed.Add(key);
+
+        _content.ReportChangesSince(old);
+
+        Assert.Equal([2], changed);
+    }
+
+    [Fact]
     public async Task Readers_find_the_keys_that_stay_while_others_come_and_go()
     {
         const int Staying = 10;

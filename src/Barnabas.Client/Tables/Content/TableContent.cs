@@ -148,13 +148,18 @@ internal sealed class TableContent<TKey, TValue>
         foreach (Row<TKey, TValue> row in Rows)
         {
             Row<TKey, TValue>? before = old?.Find(row.Key);
-            bool areReadable = before is { Failure: null } && row.Failure is null;
-            if (!areReadable || !EqualityComparer<TValue>.Default.Equals(before!.Value, row.Value))
+            if (before is null || !AreSame(before, row))
             {
                 OnChange(row.Key, before is not null, row);
             }
         }
     }
+
+    /// <summary>Equal values do not suffice, because an entity may compare only its id.</summary>
+    private static bool AreSame(Row<TKey, TValue> before, Row<TKey, TValue> after) =>
+        before.Failure is null && after.Failure is null
+        && (before.Partition, before.Offset, before.Timestamp, before.Size) == (after.Partition, after.Offset, after.Timestamp, after.Size)
+        && EqualityComparer<TValue>.Default.Equals(before.Value, after.Value);
 
     private static Row<TKey, TValue>? Visible(Row<TKey, TValue>? row) => row is { IsTombstone: false } ? row : null;
 
