@@ -63,7 +63,11 @@ public record ConsumerOptions : ClientOptions
     /// <c>enable.auto.offset.store</c>: if false, automatic commits and <c>CommitAsync()</c> cover only the offsets that the application has stored with
     /// <c>StoreOffset</c>. <see cref="FromProperties"/> ignores the key if <c>enable.auto.commit</c> is false.
     /// </summary>
-    public bool EnableAutoOffsetStore { get; init; } = true;
+    /// <remarks>
+    /// Without a public getter, Microsoft's configuration binder skips this property. A key that is left over from Confluent.Kafka would otherwise end all
+    /// commits of a program that does not call <c>StoreOffset</c>.
+    /// </remarks>
+    public bool EnableAutoOffsetStore { internal get; init; } = true;
 
     /// <summary><c>auto.commit.interval.ms</c></summary>
     public int AutoCommitIntervalMs { get; init; } = 5000;
