@@ -8,9 +8,12 @@ namespace Barnabas.Client.Consuming;
 /// <summary>A record that a consumer has read. Immutable.</summary>
 public sealed class ConsumerRecord<TKey, TValue>
 {
-    // Narrow, so that both fit into the space of one enum.
+    // Narrow, so that these three fit into the space of one enum.
     private readonly short _timestampType;
     private readonly byte _codec;
+    private readonly bool _hasLeaderEpoch;
+
+    private readonly int _leaderEpoch;
 
     public required TopicPartition TopicPartition { get; init; }
 
@@ -29,7 +32,11 @@ public sealed class ConsumerRecord<TKey, TValue>
     public required TimestampType TimestampType { get => (TimestampType)_timestampType; init => _timestampType = (short)value; }
 
     /// <summary>Leader epoch of the record's batch; null if the message format has none.</summary>
-    public required int? LeaderEpoch { get; init; }
+    public required int? LeaderEpoch
+    {
+        get => _hasLeaderEpoch ? _leaderEpoch : null;
+        init => (_hasLeaderEpoch, _leaderEpoch) = (value.HasValue, value ?? 0);
+    }
 
     /// <summary>In bytes; -1 for a null key.</summary>
     public required int SerializedKeySize { get; init; }
@@ -54,4 +61,7 @@ public sealed class ConsumerRecord<TKey, TValue>
 
     /// <summary>The compression of the record's batch, which a dead letter keeps.</summary>
     internal CompressionCodec Codec { get => (CompressionCodec)_codec; init => _codec = (byte)value; }
+
+    /// <summary>Tells the record's topic from a later one of the same name; 0 if unknown. The whole id would enlarge every record.</summary>
+    internal int TopicIdHash { get; init; }
 }

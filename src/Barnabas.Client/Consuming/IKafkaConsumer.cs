@@ -64,7 +64,10 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// <summary>
     /// Marks a record, and all before it in its partition, as processed. The next commit covers it. Sends no request, and may be called from any thread.
     /// </summary>
-    /// <returns>False if nothing was stored, because the partition is no longer assigned, or a seek or a rebalance has moved it back to before the record.</returns>
+    /// <returns>
+    /// False if nothing was stored, because the partition is no longer assigned, a seek or a rebalance has moved it back to before the record, or the
+    /// record's topic has been deleted and created again.
+    /// </returns>
     /// <exception cref="InvalidOperationException"><see cref="ConsumerOptions.EnableAutoOffsetStore"/> is on, or <c>group.id</c> is not set.</exception>
     bool StoreOffset(ConsumerRecord<TKey, TValue> record) =>
         StoreOffset(record.TopicPartition, new OffsetAndMetadata(record.Offset + 1, "", record.LeaderEpoch));

@@ -161,10 +161,9 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     public IAsyncEnumerable<ConsumerRecord<TKey, TValue>> ReadAllAsync(CancellationToken cancellation = default) => _records.ReadAllAsync(cancellation);
 
-    public bool StoreOffset(ConsumerRecord<TKey, TValue> record) =>
-        _stored.Store(record.TopicPartition, new OffsetAndMetadata(record.Offset + 1, "", record.LeaderEpoch), isOfRecord: true);
+    public bool StoreOffset(ConsumerRecord<TKey, TValue> record) => _stored.Store(record);
 
-    public bool StoreOffset(TopicPartition partition, OffsetAndMetadata offset) => _stored.Store(partition, offset, isOfRecord: false);
+    public bool StoreOffset(TopicPartition partition, OffsetAndMetadata offset) => _stored.Store(partition, offset);
 
     public Task CommitAsync(CancellationToken cancellation = default) => CommitOrAllAsync(null, cancellation);
 

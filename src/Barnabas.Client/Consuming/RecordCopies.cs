@@ -23,6 +23,7 @@ internal static class RecordCopies
             Headers = headers,
             DeliveryCount = record.DeliveryCount,
             Codec = record.Codec,
+            TopicIdHash = record.TopicIdHash,
         };
     }
 

@@ -217,6 +217,7 @@ internal sealed class RecordReader<TKey, TValue>(
             TimestampType = record.Timestamp < 0 ? TimestampType.NoTimestampType : fetched.Batch.TimestampType,
             LeaderEpoch = fetched.Batch.LeaderEpoch,
             Codec = fetched.Batch.Codec,
+            TopicIdHash = fetched.Asked.TopicId.GetHashCode(),
             SerializedKeySize = record.HasKey ? record.KeySpan.Length : -1,
             SerializedValueSize = record.HasValue ? record.ValueSpan.Length : -1,
             Key = Deserialize(keys, record.KeySpan, !record.HasKey, RecordPart.Key, partition, record.Offset, headers),

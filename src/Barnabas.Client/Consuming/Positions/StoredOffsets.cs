@@ -14,17 +14,26 @@ internal sealed class StoredOffsets(Assignment assignment, ConsumerOptions optio
     /// <summary>Whether an offset has been stored since the last call of <see cref="ToCommit"/>.</summary>
     public bool HasChanged => _hasChanged;
 
-    /// <summary>Returns false if the offset is not stored.</summary>
-    /// <param name="partition">Nothing is stored unless it is assigned.</param>
-    /// <param name="offset">The offset of the next record to read.</param>
-    /// <param name="isOfRecord">Whether the offset follows a record. If that record is ahead of the position, it will be read again, and does not count.</param>
-    public bool Store(TopicPartition partition, OffsetAndMetadata offset, bool isOfRecord)
+    /// <summary>Stores the offset after a record. Returns false if the partition is not assigned, or its position has not passed the record.</summary>
+    public bool Store<TKey, TValue>(ConsumerRecord<TKey, TValue> record)
+    {
+        ThrowIfOff();
+        lock (assignment.Gate)
+        {
+            return assignment.Find(record.TopicPartition) is { } state
+                && HasPassed(state, record)
+                && Store(record.TopicPartition, new OffsetAndMetadata(record.Offset + 1, "", record.LeaderEpoch));
+        }
+    }
+
+    /// <summary>Stores the offset of the next record to read. Returns false if the partition is not assigned.</summary>
+    public bool Store(TopicPartition partition, OffsetAndMetadata offset)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset.Offset);
         ThrowIfOff();
         lock (assignment.Gate)
         {
-            if (assignment.Find(partition) is not { } state || (isOfRecord && !(state.HasPosition && offset.Offset <= state.Position.Offset)))
+            if (assignment.Find(partition) is not { } state)
             {
                 return false;
             }
@@ -56,13 +65,19 @@ internal sealed class StoredOffsets(Assignment assignment, ConsumerOptions optio
         }
     }
 
+    /// <summary>A record ahead of the position will be read again. The offset of one from a deleted topic would skip records of the new one.</summary>
+    private bool HasPassed<TKey, TValue>(PartitionState state, ConsumerRecord<TKey, TValue> record) =>
+        state.HasPosition && record.Offset < state.Position.Offset
+        && (record.TopicIdHash == 0 || record.TopicIdHash == assignment.TopicIdOf(state).GetHashCode());
+
     private void ThrowIfOff()
     {
         if (!IsOn)
         {
             throw new InvalidOperationException(
                 "StoreOffset needs enable.auto.offset.store=false, or commits would also cover records that are not stored. "
-                + "If the properties have enable.auto.commit=false, that key is ignored: set EnableAutoOffsetStore = false in code.");
+                + "That key is ignored in properties that have enable.auto.commit=false, and by Microsoft's configuration binder: "
+                + "set EnableAutoOffsetStore = false in code.");
         }
 
         if (options.GroupId is null)

@@ -70,6 +70,45 @@ public sealed class StoredOffsetTests : ScriptedConsumers
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Record_of_a_deleted_topic_is_not_stored_for_the_new_one(bool isAssignedAgain)
+    {
+        Write(Partition, "old");
+        await using var consumer = Storing(static options => options with { EnableAutoCommit = false, MetadataMaxAgeMs = 1000 });
+        consumer.Assign([T0]);
+        var old = await NextAsync();
+        if (isAssignedAgain)
+        {
+            consumer.Assign([]);
+        }
+
+        Cluster.RemoveTopic("t");
+        Cluster.AddTopic("t");
+        Write(Partition, "new");
+        consumer.Assign([T0]);
+        var current = await NextAsync();
+
+        Assert.Equal(("new", old.Offset), (current.Value, current.Offset));
+        Assert.False(consumer.StoreOffset(old));
+        Assert.True(consumer.StoreOffset(current));
+
+        // The test's time can run ahead of a busy machine, so a poll may end empty.
+        async Task<ConsumerRecord<string?, string?>> NextAsync()
+        {
+            long started = TimeProvider.System.GetTimestamp();
+            while (true)
+            {
+                Assert.True(TimeProvider.System.GetElapsedTime(started) < Bound, "There is no record after a minute of real time.");
+                if (await PollAsync(consumer, LongPoll) is [var record])
+                {
+                    return record;
+                }
+            }
+        }
+    }
+
+    [Theory]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
     public async Task Offset_of_a_lost_partition_is_not_committed_after_it_has_come_back(GroupProtocol protocol)
