@@ -27,4 +27,5 @@ internal static class ExtensionTags
     public const int DisplacedOffset = 0xBA59;
     public const int DeletedBelow = 0xBA5A;
     public const int Sickness = 0xBA5B;
+    public const int RestorePoint = 0xBA5C;
 }

@@ -17,11 +17,17 @@ internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
     /// <summary>The logs of the last point with <see cref="KeptPoint.HasOwnOffsets"/>. Without them, more points stay than must.</summary>
     public IReadOnlyList<SavedLog> Unthinned { get; init; } = [];
 
+    /// <summary>The time between two regular rounds; 0 if it is unknown.</summary>
+    public long IntervalMs { get; init; }
+
     public static PointKeeping Of(BrokerConfiguration settings, bool hasDefaultHistory)
     {
         long deletedMs = settings.Get(TieredStorageConfigs.RemoteStorageBackupDeletedRetentionMs);
         long historyMs = settings.Get(TieredStorageConfigs.RemoteStorageBackupHistoryMs) ?? (hasDefaultHistory ? Day : 0);
-        return new PointKeeping(Math.Min(historyMs, deletedMs), deletedMs);
+        return new PointKeeping(Math.Min(historyMs, deletedMs), deletedMs)
+        {
+            IntervalMs = settings.Get(TieredStorageConfigs.RemoteStorageBackupIntervalMs),
+        };
     }
 
     /// <summary>Returns the points that stay beside the next one. If the list's latest point stays, it gets the given name.</summary>
@@ -101,7 +107,7 @@ internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
     }
 
     /// <summary>One point stays in each period. The periods nest, so a longer one never wants a point that was thinned out.</summary>
-    private static (long Length, long Index) PeriodOf(KeptPoint point, long latestRound, long nowMs)
+    private (long Length, long Index) PeriodOf(KeptPoint point, long latestRound, long nowMs)
     {
         long length = (nowMs - point.TakenAtMs) switch
         {
@@ -110,6 +116,13 @@ internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
             < 7 * Day => Hour,
             _ => Day,
         };
+
+        // Points on demand use up the unthinned rounds, which must not cost the regular points their place.
+        if (IntervalMs > 0 && nowMs - point.TakenAtMs < UnthinnedRounds * IntervalMs)
+        {
+            length = Math.Min(length, IntervalMs);
+        }
+
         return latestRound - point.Round <= UnthinnedRounds ? (0, point.Round) : (length, point.TakenAtMs / length);
     }
 }

@@ -34,9 +34,11 @@ internal sealed class PointsPart : BackgroundPart
     private readonly RoundLeader _leader;
     private readonly StoreComparison _comparison;
     private readonly RoundLinks _members;
+    private readonly PointDemands _demands;
     private readonly ILogger _logger;
     private long? _loggedHistoryMs;
     private int _failures;
+    private long _failedAt;
 
     public PointsPart(
         NodeContext node,
@@ -68,6 +70,7 @@ internal sealed class PointsPart : BackgroundPart
         _leader = new RoundLeader(node, _members, metadata, new StoredList(Tasks, logger), tier.Problems, _interval, Tasks);
         _comparison = new StoreComparison(node, tier, _members, () => cluster.Image, Tasks, logger);
         Consent = new BackupConsent(node, logger);
+        _demands = new PointDemands(node, tier, Consent, _member, Tasks);
         _logger = logger;
         var holds = new SegmentHolds(node, tier, Consent, _interval, Tasks);
         tier.KeepsDeletedAsync = holds.KeepsDeletedAsync;
@@ -91,7 +94,8 @@ internal sealed class PointsPart : BackgroundPart
 
     private TimeSpan Tick => _interval < MaxTick ? _interval : MaxTick;
 
-    public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) => [new RoundQueryHandler(_member, _node.Threads)];
+    public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) =>
+        [new RoundQueryHandler(_member, _node.Threads), new PointQueryHandler(_demands)];
 
     public override Task StartAsync(CancellationToken cancellation)
     {
@@ -157,7 +161,7 @@ internal sealed class PointsPart : BackgroundPart
         TimeSpan wait = Tick;
         while (true)
         {
-            Completion<RoundReply> ended = await _member.Requests.NextAsync(wait).ConfigureAwait(false);
+            Completion<RoundResult?> ended = await _member.Requests.NextAsync(wait).ConfigureAwait(false);
             long began = _node.Time.GetTimestamp();
             BackupStore? backup = null;
             RoundResult? result = null;
@@ -165,14 +169,13 @@ internal sealed class PointsPart : BackgroundPart
             {
                 backup = await FindLedAsync().ConfigureAwait(false);
                 result = backup is null ? null : await _leader.RunAsync(backup).ConfigureAwait(false);
-                string? error = result is { IsUsable: true } ? null : result?.Flaw ?? "That broker is not making restore "
-                    + "points at the moment.";
-                ended.Complete(new RoundReply { Error = error, HasMore = result?.HasMore == true });
+                _demands.OnEnded(result);
+                ended.Complete(result);
                 wait = OnEnded(result, began);
             }
             catch (ObjectStoreException failure)
             {
-                ended.Complete(new RoundReply { Error = failure.Message });
+                ended.Complete(new RoundResult(failure.Message));
                 wait = OnFailed(failure);
             }
 
@@ -236,7 +239,14 @@ internal sealed class PointsPart : BackgroundPart
 
     private TimeSpan OnFailed(ObjectStoreException failure)
     {
-        if (++_failures <= QuickRetries || Tasks.IsStopping)
+        // Rounds on demand must not use up the retries before a new leader has had its time.
+        if (_failures == 0 || _node.Time.GetElapsedTime(_failedAt) >= Tick / 2)
+        {
+            _failures++;
+            _failedAt = _node.Time.GetTimestamp();
+        }
+
+        if (_failures <= QuickRetries || Tasks.IsStopping)
         {
             return Tick;
         }

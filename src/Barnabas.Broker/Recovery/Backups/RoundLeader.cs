@@ -20,6 +20,9 @@ internal sealed record RoundResult(string? Flaw, string? Damage = null, bool Has
 
     /// <summary>Null if the round has written none.</summary>
     public PointList? List { get; init; }
+
+    /// <inheritdoc cref="RoundReports.Shortfalls"/>
+    public IReadOnlyDictionary<Guid, string> Shortfalls { get; init; } = new Dictionary<Guid, string>();
 }
 
 /// <summary>
@@ -111,6 +114,7 @@ internal sealed class RoundLeader(
         {
             IsUsable = point.Grade != PointGrade.Flawed,
             List = list,
+            Shortfalls = reports.Shortfalls,
         };
     }
 

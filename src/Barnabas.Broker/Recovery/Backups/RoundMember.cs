@@ -40,7 +40,7 @@ internal sealed class RoundMember(
 
         if (query.Step == RoundStep.Request)
         {
-            return await RunAsync(Requests.RequestAsync).ConfigureAwait(false);
+            return await RunAsync(RequestRoundAsync).ConfigureAwait(false);
         }
 
         if (Interlocked.Exchange(ref _isBusy, true))
@@ -82,6 +82,14 @@ internal sealed class RoundMember(
             }
         }).ConfigureAwait(false);
         return reply;
+    }
+
+    private async Task<RoundReply> RequestRoundAsync()
+    {
+        RoundResult? result = await Requests.RequestAsync().ConfigureAwait(false);
+        string? error = result is { IsUsable: true } ? null : result?.Flaw ?? "That broker is not making restore "
+            + "points at the moment.";
+        return new RoundReply { Error = error, HasMore = result?.HasMore == true };
     }
 
     private async Task<RoundReply> IdentifyStoreAsync() =>

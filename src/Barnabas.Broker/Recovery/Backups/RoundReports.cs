@@ -23,6 +23,9 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
 
     public List<Pack> Packs { get; } = [];
 
+    /// <summary>The topics that <see cref="ToPoint"/> has found incomplete, each with a sentence that says why.</summary>
+    public Dictionary<Guid, string> Shortfalls { get; } = [];
+
     public bool HasTimedOut { get; private set; }
 
     public bool HasMore { get; private set; }
@@ -73,14 +76,20 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
         var outcomes = _outcomes.ToDictionary(static outcome => outcome.Log.Key);
         var commits = _commits.ToLookup(static open => (open.Topic, open.Partition), static open => open.ProducerId);
         string? flaw = HasTimedOut ? SlowBroker : FlawOfCoordinators(topics);
-        flaw ??= IsConfirmed || HaveAllAgreed(topics) ? null : "The restore point may lack records, "
+        string? doubt = IsConfirmed || HaveAllAgreed(topics) ? null : "The restore point may lack records, "
             + "because the partitions' leaders were confirmed neither by a controller nor by all brokers.";
+        flaw ??= doubt;
         List<SavedLog> logs = [];
         List<OfflineLog> offline = [];
         string? firstOffline = null;
         var wanted = cluster.Topics.Where(static topic => SavedTopics.CanSave(topic.Name)).ExceptBy(setup.Excluded, static topic => topic.Id);
         foreach (SavedTopic topic in wanted)
         {
+            if (doubt is not null)
+            {
+                Shortfalls[topic.Id] = doubt;
+            }
+
             foreach (var (index, partition) in topics.Find(topic.Id)!.Partitions.Index())
             {
                 LogOutcome? outcome = outcomes.GetValueOrDefault((topic.Id, index));
@@ -93,6 +102,7 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
 
                 string reason = Describe($"{topic.Name}-{index}", partition, outcome?.Shortfall ?? "its leader is new, "
                     + "or has too few in-sync replicas");
+                Shortfalls.TryAdd(topic.Id, reason);
                 if (partition.Leader == PartitionRegistration.NoLeader)
                 {
                     offline.Add(new OfflineLog(topic.Id, index));
