@@ -5,6 +5,7 @@ namespace Barnabas.Tests.Processes;
 /// <summary>kill(2), because .NET sends SIGKILL only. A process that is gone already is no error.</summary>
 public static class Signal
 {
+    private const int HangUp = 1;
     private const int Interrupt = 2;
     private const int Terminate = 15;
     private const int Continue = 18;
@@ -12,6 +13,9 @@ public static class Signal
 
     /// <summary>What Ctrl-C sends.</summary>
     public static void SendInterrupt(int pid) => _ = Kill(pid, Interrupt);
+
+    /// <summary>What a closed terminal sends.</summary>
+    public static void SendHangUp(int pid) => _ = Kill(pid, HangUp);
 
     /// <summary>Asks the process to end.</summary>
     public static void SendTerminate(int pid) => _ = Kill(pid, Terminate);

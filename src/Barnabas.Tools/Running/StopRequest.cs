@@ -13,12 +13,19 @@ internal sealed class StopRequest(TimeProvider time)
     /// <summary>Signals within this time belong to the same request.</summary>
     private static readonly TimeSpan DuplicateWindow = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>A closing session sends SIGHUP through its shell and again when it ends, and nobody is asking for haste.</summary>
+    private static readonly TimeSpan HangUpWindow = TimeSpan.FromSeconds(30);
+
     private readonly Lock _gate = new();
     private int _number;
     private long _since;
+    private volatile bool _hasHungUp;
 
-    /// <summary>The exit code that shells expect: 130 after Ctrl-C, 143 after SIGTERM; null if there was no request.</summary>
+    /// <summary>The exit code that shells expect: 129 after SIGHUP, 130 after Ctrl-C, 143 after SIGTERM; null if there was no request.</summary>
     public int? ExitCode => Volatile.Read(ref _number) is var number and not 0 ? SignalBase + number : null;
+
+    /// <summary>Whether the terminal may be gone.</summary>
+    public bool HasHungUp => _hasHungUp;
 
     /// <summary>Handles a signal.</summary>
     /// <returns>False if the process should exit at once, as without a handler.</returns>
@@ -26,13 +33,14 @@ internal sealed class StopRequest(TimeProvider time)
     {
         lock (_gate)
         {
+            _hasHungUp |= signal == PosixSignal.SIGHUP;
             if (_number != 0)
             {
-                return time.GetElapsedTime(_since) < DuplicateWindow;
+                return time.GetElapsedTime(_since) < (signal == PosixSignal.SIGHUP ? HangUpWindow : DuplicateWindow);
             }
 
             _since = time.GetTimestamp();
-            Volatile.Write(ref _number, signal == PosixSignal.SIGINT ? 2 : 15);
+            Volatile.Write(ref _number, signal switch { PosixSignal.SIGHUP => 1, PosixSignal.SIGINT => 2, _ => 15 });
             return true;
         }
     }

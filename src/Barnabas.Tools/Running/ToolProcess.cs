@@ -8,7 +8,7 @@ namespace Barnabas.Tools.Running;
 public static class ToolProcess
 {
     /// <summary>Runs one tool to completion.</summary>
-    /// <returns>The exit code; 130 after Ctrl-C, 143 after SIGTERM.</returns>
+    /// <returns>The exit code; 129 after SIGHUP, 130 after Ctrl-C, 143 after SIGTERM.</returns>
     public static Task<int> RunAsync(Tool tool, IReadOnlyList<string> arguments) =>
         RunAsync((context, cancellation) => ToolRunner.RunAsync(tool, arguments, context, cancellation));
 
@@ -44,8 +44,11 @@ public static class ToolProcess
 
         using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+
+        // The runtime leaves a signal alone that is ignored, as SIGHUP is under nohup.
+        using var hungUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
         using var console = Utf8Console.Enter();
-        var context = new ToolContext(StandardInput(), StandardOutput.Open(), Console.Error)
+        var context = new ToolContext(StandardInput(), StandardOutput.Open(), new LossyWriter(Console.Error))
         {
             IsTerminal = !Console.IsOutputRedirected,
             IsInputTerminal = !Console.IsInputRedirected,
@@ -55,8 +58,16 @@ public static class ToolProcess
             // For payloads and names, not for secrets. Loading the cryptography library would take milliseconds.
             Random = new Random(HashCode.Combine(Environment.ProcessId, TimeProvider.System.GetTimestamp())),
         };
-        int code = await run(context, stop.Token).ConfigureAwait(false);
-        return request.ExitCode ?? code;
+        try
+        {
+            int code = await run(context, stop.Token).ConfigureAwait(false);
+            return request.ExitCode ?? code;
+        }
+        catch (IOException) when (request is { HasHungUp: true, ExitCode: { } code })
+        {
+            // The tool was reading from the terminal that is gone.
+            return code;
+        }
     }
 
     /// <summary>
@@ -68,9 +79,16 @@ public static class ToolProcess
     /// <summary>Reads keys on a separate background thread, because a read from a terminal cannot be interrupted.</summary>
     private static void ReadKeys(Action<char> pressed) => new Thread(() =>
     {
-        while (true)
+        try
         {
-            pressed(Console.ReadKey(intercept: true).KeyChar);
+            while (true)
+            {
+                pressed(Console.ReadKey(intercept: true).KeyChar);
+            }
+        }
+        catch (IOException)
+        {
+            // The terminal is gone, which must not end the process before its cleanup.
         }
     })
     { IsBackground = true, Name = "keys" }.Start();

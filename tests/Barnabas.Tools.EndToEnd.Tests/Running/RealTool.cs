@@ -98,6 +98,9 @@ internal sealed class RealTool : IAsyncDisposable
     /// <summary>SIGINT, as after Ctrl-C.</summary>
     public void Interrupt() => Signal.SendInterrupt(RunningId());
 
+    /// <summary>SIGHUP, as when a terminal closes.</summary>
+    public void HangUp() => Signal.SendHangUp(RunningId());
+
     /// <summary>SIGTERM.</summary>
     public void Terminate() => Signal.SendTerminate(RunningId());
 

@@ -20,6 +20,17 @@ public sealed class StopRequestTests
     }
 
     [Fact]
+    public void A_session_that_hangs_up_twice_does_not_cut_the_cleanup_short()
+    {
+        var request = new StopRequest(_time);
+        Assert.True(request.Take(PosixSignal.SIGHUP));
+        _time.Advance(TimeSpan.FromSeconds(5));
+        Assert.True(request.Take(PosixSignal.SIGHUP));
+        Assert.False(request.Take(PosixSignal.SIGTERM));
+        Assert.Equal(129, request.ExitCode);
+    }
+
+    [Fact]
     public void Who_asks_again_later_wants_the_end_at_once()
     {
         var request = new StopRequest(_time);
