@@ -133,7 +133,8 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
 
     private Task<Attempt<StatusReply>> AskAsync(int broker, bool isForCluster)
     {
-        var request = StatusField.RequestOf(new StatusQuery { IsForCluster = isForCluster, WithTraffic = withTraffic });
+        var query = new StatusQuery { IsForCluster = isForCluster, WithTraffic = withTraffic, WithRestores = true };
+        var request = StatusField.RequestOf(query);
         return calls.AskAsync<DescribeClusterResponse, StatusReply>(broker, ApiKey.DescribeCluster, _ => request, StatusField.ReplyIn);
     }
 

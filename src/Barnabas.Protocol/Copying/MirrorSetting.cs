@@ -44,6 +44,9 @@ internal sealed record MirrorSetting(string SourceCluster, string DestinationClu
             : null;
     }
 
+    /// <summary>Whether a restore holds the topic with this value.</summary>
+    public static bool IsOfRestore(string? value) => Parse(value)?.SourceCluster == Backup;
+
     public MirrorSetting AsOriginalIf(bool isOriginal) =>
         isOriginal && !IsOriginal ? this with { DestinationCluster = DestinationCluster + OriginalSuffix } : this;
 

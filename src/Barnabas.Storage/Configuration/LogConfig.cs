@@ -60,6 +60,9 @@ public sealed record LogConfig
     /// <summary><c>barnabas.mirror</c>: null unless the log is a copy, which takes only the copy requests that carry this id.</summary>
     internal uint? MirrorId { get; init; }
 
+    /// <summary>Whether the source of that copy is the backup.</summary>
+    internal bool IsHeldByRestore { get; init; }
+
     /// <summary><c>preallocate</c></summary>
     public bool Preallocate { get; init; }
 

@@ -45,9 +45,11 @@ internal sealed class CopyWrites(LogState state, LogWriter writer, FollowerWrite
     {
         if (!new RecordBatchHeader(batch).Attributes.IsControl)
         {
-            return AppendResult.Failed(
-                ErrorCode.PolicyViolation,
-                $"{state.TopicPartition} is a copy ({MirrorSetting.Key}), and takes no other records until `barnabas mirror` ends that.");
+            string reason = state.Config.IsHeldByRestore
+                ? "is being restored from the backup, and takes no other records until the restore ends. If the restore was "
+                    + $"interrupted, finish it with `barnabas undo {state.TopicPartition.Topic} --config FILE`, or add --cancel."
+                : $"is a copy ({MirrorSetting.Key}), and takes no other records until `barnabas mirror` ends that.";
+            return AppendResult.Failed(ErrorCode.PolicyViolation, $"{state.TopicPartition} {reason}");
         }
 
         // A transaction that has records here needs its marker, so its coordinator retries until the copy has ended or is deleted.

@@ -91,6 +91,7 @@ public sealed class TopicConfiguration
         MaxDecompressedMessageBytes = Get(TopicConfigs.MaxDecompressedMessageBytes),
         ChecksEveryRecord = Get(TopicConfigs.CheckRecords),
         MirrorId = MirrorSetting.Parse(Get(TopicConfigs.Mirror))?.Id,
+        IsHeldByRestore = MirrorSetting.IsOfRestore(Get(TopicConfigs.Mirror)),
         Preallocate = Get(TopicConfigs.Preallocate),
         MessageTimestampType = Enum.Parse<TimestampType>(Get(TopicConfigs.MessageTimestampType)),
         MessageTimestampBeforeMaxMs = Get(TopicConfigs.MessageTimestampBeforeMaxMs),

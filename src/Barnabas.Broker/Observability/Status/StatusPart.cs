@@ -31,6 +31,7 @@ internal sealed class StatusPart : BackgroundPart
         _metadata = metadata;
         _partitions = partitions;
         _onsets = new Onsets(node.Time);
+        node.Checks.AddInstant("restores", inspection => RestoreCheck.Run(inspection, metadata.Image));
         if (metadata is QuorumMetadata quorum)
         {
             node.Checks.AddInstant("the quorum", new QuorumCheck(node.Options, quorum).Run);
@@ -119,7 +120,7 @@ internal sealed class StatusPart : BackgroundPart
     /// <summary>Counts the node's own problems and those that its metadata shows. Prometheus scrapes the other nodes too.</summary>
     private async Task<Measurement<long>[]> CountAsync()
     {
-        var (_, problems) = await InspectAsync(new StatusQuery()).ConfigureAwait(false);
+        var (_, problems) = await InspectAsync(new StatusQuery { WithRestores = true }).ConfigureAwait(false);
         MetadataImage image = _metadata.Image;
         PartitionFact[] partitions = [.. LackingReplicas(image).Select(one => FactOf(one.Topic, one.Index, one.State))];
         var brokers = image.Cluster.Brokers.Keys.Union(partitions.SelectMany(static partition => partition.Replicas))

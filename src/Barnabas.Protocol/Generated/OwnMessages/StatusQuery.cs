@@ -22,6 +22,8 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
 
     public bool WithTraffic { get; set; }
 
+    public bool WithRestores { get; set; }
+
     public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
     public static StatusQuery Decode(ReadOnlyMemory<byte> bytes, short version)
@@ -37,7 +39,19 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
         ProtocolException.ThrowIfUnknownVersion("StatusQuery", version, 0, 0);
         IsForCluster = reader.ReadBoolean();
         WithTraffic = reader.ReadBoolean();
-        UnknownTaggedFields = reader.ReadTaggedFields();
+        for (uint left = reader.ReadUnsignedVarint(); left > 0; left--)
+        {
+            int tag = reader.ReadTag(out int end);
+            switch (tag)
+            {
+                case 0:
+                    WithRestores = reader.ReadBoolean();
+                    break;
+                default:
+                    (UnknownTaggedFields ??= []).Add(reader.ReadUnknownTag(tag, end));
+                    break;
+            }
+        }
     }
 
     public void Encode(MessageWriter writer, short version)
@@ -45,6 +59,18 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
         ProtocolException.ThrowIfUnknownVersion("StatusQuery", version, 0, 0);
         writer.WriteBoolean(IsForCluster);
         writer.WriteBoolean(WithTraffic);
-        writer.WriteTaggedFields(UnknownTaggedFields);
+        int tags = UnknownTaggedFields?.Count ?? 0;
+        bool hasWithRestores = WithRestores;
+        tags += hasWithRestores ? 1 : 0;
+        writer.WriteUnsignedVarint((uint)tags);
+        int unknown = 0;
+        if (hasWithRestores)
+        {
+            unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 0);
+            int start = writer.BeginTag(0);
+            writer.WriteBoolean(WithRestores);
+            writer.EndTag(start);
+        }
+        writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);
     }
 }
