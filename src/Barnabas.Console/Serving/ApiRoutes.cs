@@ -29,8 +29,8 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "GET /topics/compacted" => TopicApi.ListCompactedAsync(call),
         "GET /topic" => TopicApi.DescribeAsync(call, time),
         "POST /topic" => ChangeAsync(call, TopicApi.CreateAsync),
-        "DELETE /topic" => ChangeAsync(call, TopicApi.DeleteAsync),
-        "DELETE /topic/records" => ChangeAsync(call, TopicApi.EmptyAsync),
+        "DELETE /topic" => DeleteAsync(call, TopicApi.DeleteAsync(call, time)),
+        "DELETE /topic/records" => DeleteAsync(call, TopicApi.EmptyAsync(call, time)),
         "PUT /topic/partitions" => ChangeAsync(call, TopicApi.GrowAsync),
         "GET /topic/config" => ConfigApi.DescribeTopicAsync(call),
         "POST /topic/config/preview" => ConfigApi.PreviewTopicAsync(call, time),
@@ -84,6 +84,13 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
     };
 
     public ValueTask DisposeAsync() => _balancer.Jobs.DisposeAsync();
+
+    /// <summary>The deletion returns a sentence on how to undo it, or null without a backup.</summary>
+    private static async Task<object> DeleteAsync(ApiCall call, Task<string?> deletion)
+    {
+        await ChangeAsync(call, _ => deletion);
+        return new Fields { ["undo"] = await deletion };
+    }
 
     private static async Task<object> ChangeAsync(ApiCall call, Func<ApiCall, Task> change)
     {

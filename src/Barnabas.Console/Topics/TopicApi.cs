@@ -76,7 +76,12 @@ internal static class TopicApi
         (await call.Admin.CreateTopicsAsync([topic], null, call.Aborted))[topic.Name].EnsureSuccess();
     }
 
-    public static async Task DeleteAsync(ApiCall call) => (await call.Admin.DeleteTopicsAsync([call["topic"]], null, call.Aborted)).EnsureSuccess();
+    public static async Task<string?> DeleteAsync(ApiCall call, TimeProvider time)
+    {
+        LastPoint? point = await LastPoint.SaveAsync(call.Admin, call["topic"], time, call.Aborted);
+        (await call.Admin.DeleteTopicsAsync([call["topic"]], null, call.Aborted)).EnsureSuccess();
+        return point?.AdviceAfterDeletion;
+    }
 
     public static async Task GrowAsync(ApiCall call)
     {
@@ -91,7 +96,8 @@ internal static class TopicApi
         select storage.Key;
 
     /// <summary>Deletes the records up to the high watermark of each partition.</summary>
-    public static Task EmptyAsync(ApiCall call) => TopicEmptying.RunAsync(call.Admin, call["topic"], call.Aborted);
+    public static Task<string?> EmptyAsync(ApiCall call, TimeProvider time) =>
+        TopicEmptying.RunAsync(call.Admin, call["topic"], time, call.Aborted);
 
     /// <summary>Leaves out the topics whose configuration the user may not see.</summary>
     private static async Task<Dictionary<string, TopicStorage>> StorageOfAsync(ApiCall call, IEnumerable<string> topics)

@@ -9,8 +9,9 @@ internal static class TopicEmptying
 {
     private const long HighWatermark = -1;
 
+    /// <summary>Returns what to tell the user about undoing it; null without a backup.</summary>
     /// <exception cref="OperationException">The topic's state has prevented it.</exception>
-    public static async Task RunAsync(IAdminClient admin, string topic, CancellationToken cancellation)
+    public static async Task<string?> RunAsync(AdminClient admin, string topic, TimeProvider time, CancellationToken cancellation)
     {
         var partitions = (await admin.DescribeTopicsAsync([topic], null, cancellation).ConfigureAwait(false))[topic].EnsureSuccess().Partitions;
         if (partitions.FirstOrDefault(static partition => partition.Leader is null) is { } offline)
@@ -18,11 +19,15 @@ internal static class TopicEmptying
             throw Conflict($"Partition {offline.Partition} is offline, so the topic cannot be emptied now. Nothing was deleted.");
         }
 
-        var ends = partitions.ToDictionary(partition => new TopicPartition(topic, partition.Partition), static _ => HighWatermark);
+        // Records that arrive after the saved ends stay, so that an undo has no gap.
+        LastPoint? point = await LastPoint.SaveAsync(admin, topic, time, cancellation).ConfigureAwait(false);
+        var ends = partitions.ToDictionary(
+            partition => new TopicPartition(topic, partition.Partition),
+            partition => point?.SavedEndOf(partition.Partition) ?? HighWatermark);
         var outcomes = await admin.DeleteRecordsAsync(ends, null, cancellation).ConfigureAwait(false);
         if (outcomes.Failures.ToArray() is not [var first, ..] failed)
         {
-            return;
+            return point?.AdviceAfterEmptying;
         }
 
         if (failed.Length < ends.Count)

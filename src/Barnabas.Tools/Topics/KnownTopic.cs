@@ -61,6 +61,23 @@ internal static class KnownTopic
         return warning is not null;
     }
 
+    /// <summary>Says how to undo a deletion, after the result. Scripts read only standard output, which stays the same.</summary>
+    public static void Advise(Invocation run, string? undo)
+    {
+        if (undo is null)
+        {
+            return;
+        }
+
+        // Elsewhere the order does not matter, and a closed pipe must not change the exit code.
+        if (run.Context.IsTerminal)
+        {
+            run.Out.Flush();
+        }
+
+        run.Context.Error.WriteLine(undo);
+    }
+
     /// <summary>Such as "12 records", for a question before they are deleted.</summary>
     public static async Task<string> ContentsAsync(Invocation run, IAdminClient admin, TopicDescription topic)
     {

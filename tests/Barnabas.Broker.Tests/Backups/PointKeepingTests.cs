@@ -54,6 +54,18 @@ public sealed class PointKeepingTests
     }
 
     [Fact]
+    public void Points_on_demand_take_no_place_from_the_regular_ones()
+    {
+        const long Interval = 10 * Minute;
+        _keeping = new PointKeeping(MinutesOfDay * Minute, 7 * MinutesOfDay * Minute) { IntervalMs = Interval };
+        Run(60, Consistent, stepMs: Interval);
+        Run(200, Consistent, stepMs: 1000);
+
+        Assert.Equal(Enumerable.Sequence(1L, 60, 1), Rounds.Take(60));
+        Assert.InRange(Rounds.Count(), 120, 124);
+    }
+
+    [Fact]
     public void Ordinary_retention_keeps_only_one_further_point()
     {
         _keeping = new PointKeeping(MinutesOfDay * Minute, 7 * MinutesOfDay * Minute);
@@ -139,12 +151,12 @@ public sealed class PointKeepingTests
 
     private static RestorePoint With(long start, long end) => Consistent with { Logs = [new SavedLog(Orders, 0, new LogCopy(1, start, start, end))] };
 
-    private void Run(int rounds, RestorePoint state, bool hasLost = false)
+    private void Run(int rounds, RestorePoint state, bool hasLost = false, long stepMs = Minute)
     {
         for (int i = 0; i < rounds; i++)
         {
             long round = _list.Latest.Round + 1;
-            RestorePoint next = state with { Round = round, TakenAtMs = round * Minute };
+            RestorePoint next = state with { Round = round, TakenAtMs = _list.Latest.TakenAtMs + stepMs };
             RestorePoint replaced = _list.Latest;
             _list = _list with { Kept = _keeping.After(_list, next, hasLost, $"{round}.point"), Latest = next };
             _keeping = _keeping.Following(replaced, _list);

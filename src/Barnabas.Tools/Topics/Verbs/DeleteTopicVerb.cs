@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Operations.Topics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
@@ -33,9 +34,11 @@ internal sealed class DeleteTopicVerb : Tool
         string contents = await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false);
         KnownTopic.WarnIfInternal(run, topic.Name);
         await Confirmation.RequireAsync(run, $"deletes the topic {topic.Name} and its {contents}").ConfigureAwait(false);
+        LastPoint? point = await LastPoint.SaveAsync(admin, topic.Name, run.Context.Time, run.Cancellation).ConfigureAwait(false);
         (await admin.DeleteTopicsAsync([topic.Name], null, run.Cancellation).ConfigureAwait(false))[topic.Name].EnsureSuccess();
         run.Results.Tell($"Deleted topic {topic.Name}.");
         run.Report(topic.Name, "no longer exists");
+        KnownTopic.Advise(run, point?.AdviceAfterDeletion);
         return 0;
     }
 }

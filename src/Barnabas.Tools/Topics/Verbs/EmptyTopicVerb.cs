@@ -34,9 +34,10 @@ internal sealed class EmptyTopicVerb : Tool
         string contents = await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false);
         KnownTopic.WarnIfInternal(run, topic.Name);
         await Confirmation.RequireAsync(run, $"deletes the {contents} of {topic.Name}").ConfigureAwait(false);
-        await TopicEmptying.RunAsync(admin, topic.Name, run.Cancellation).ConfigureAwait(false);
+        string? undo = await TopicEmptying.RunAsync(admin, topic.Name, run.Context.Time, run.Cancellation).ConfigureAwait(false);
         run.Results.Tell($"Emptied topic {topic.Name}.");
         run.Report(topic.Name, "is empty");
+        KnownTopic.Advise(run, undo);
         return 0;
     }
 }
