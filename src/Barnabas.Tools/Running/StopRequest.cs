@@ -21,7 +21,9 @@ internal sealed class StopRequest(TimeProvider time)
     private long _since;
     private volatile bool _hasHungUp;
 
-    /// <summary>The exit code that shells expect: 129 after SIGHUP, 130 after Ctrl-C, 143 after SIGTERM; null if there was no request.</summary>
+    /// <summary>
+    /// The exit code that shells expect: 129 after SIGHUP, 130 after Ctrl-C, 143 after SIGTERM; null if there was no request.
+    /// </summary>
     public int? ExitCode => Volatile.Read(ref _number) is var number and not 0 ? SignalBase + number : null;
 
     /// <summary>Whether the terminal may be gone.</summary>

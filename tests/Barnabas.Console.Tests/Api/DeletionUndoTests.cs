@@ -21,7 +21,8 @@ public sealed class DeletionUndoTests
         await site.FillAsync("orders", 1, 3, Shop.Order);
 
         // The backup begins a moment after the broker.
-        await site.UntilAsync("DELETE topic/records?topic=orders", static reply => $"{reply["undo"]}".Contains("A restore point was saved"));
+        await site.UntilAsync(
+            "DELETE topic/records?topic=orders", static reply => $"{reply["undo"]}".Contains("A restore point was saved"));
 
         Assert.Contains("barnabas undo orders", $"{(await site.CallAsync("DELETE topic?topic=orders"))["undo"]}");
     }

@@ -134,7 +134,8 @@ public sealed class PointOnDemandTests
         await using var producer = kafka.CreateProducer<string, string>();
         await kafka.CreateTopicAsync("idle");
         await UntilSavedAsync(admin, "idle");
-        _store.Outcome = static (_, key) => key.EndsWith(PointList.Name, StringComparison.Ordinal) ? StoreOutcome.Stall : StoreOutcome.Succeed;
+        _store.Outcome = static (_, key) =>
+            key.EndsWith(PointList.Name, StringComparison.Ordinal) ? StoreOutcome.Stall : StoreOutcome.Succeed;
         await LostCluster.SendAsync(producer, Orders, "a", "b", "c");
 
         ToolResult emptied = await TopicsAsync(kafka, "empty orders");
@@ -178,7 +179,8 @@ public sealed class PointOnDemandTests
         Assert.Equal(value is "" ? PointOutcome.Unsupported : PointOutcome.NoBackup, (await SaveAsync(admin)).Outcome);
         string subject = $"orders on {kafka.BootstrapServers}";
         Assert.Equal(new ToolResult(0, "Emptied topic orders.\n", $"{subject} is empty.\n"), await TopicsAsync(kafka, "empty orders"));
-        Assert.Equal(new ToolResult(0, "Deleted topic orders.\n", $"{subject} no longer exists.\n"), await TopicsAsync(kafka, "delete orders"));
+        Assert.Equal(
+            new ToolResult(0, "Deleted topic orders.\n", $"{subject} no longer exists.\n"), await TopicsAsync(kafka, "delete orders"));
     }
 
     [Fact]
@@ -244,7 +246,8 @@ public sealed class PointOnDemandTests
     {
         await kafka.CreateTopicAsync("orders");
         await using var admin = kafka.CreateAdmin();
-        await Poll.UntilAsync("a consistent point", LostCluster.Bound, async () => await SaveAsync(admin) is { IsSaved: true, IsConsistent: true });
+        await Poll.UntilAsync(
+            "a consistent point", LostCluster.Bound, async () => await SaveAsync(admin) is { IsSaved: true, IsConsistent: true });
     }
 
     private static async Task<ToolResult> TopicsAsync(KafkaCluster kafka, string command) =>

@@ -130,7 +130,7 @@ internal sealed class PointDemands(NodeContext node, RemoteTier tier, BackupCons
                 return coverage is null ? GiveUp(query, round?.Flaw ?? Slow) : Unsaved(query, coverage.Shortfall);
             }
 
-            await Task.Delay(Backoff, tasks.Time, limit).ConfigureAwait(false);
+            await tasks.Threads.Delay(Backoff, tasks.Time, limit).ConfigureAwait(false);
         }
     }
 
