@@ -47,7 +47,7 @@ internal sealed class PointDemands(NodeContext node, RemoteTier tier, BackupCons
         bool precedesDeletion = query.Ends.Count > 0;
         if (precedesDeletion && _stall is { } stall && tasks.Time.GetElapsedTime(stall.At) < MaxScriptPause)
         {
-            _ = member.Requests.DemandAsync();
+            member.Requests.Demand();
             return GiveUp(query, stall.Reason);
         }
 

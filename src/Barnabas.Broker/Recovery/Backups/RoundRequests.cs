@@ -55,9 +55,18 @@ internal sealed class RoundRequests(NodeTasks tasks)
     {
         lock (_gate)
         {
+            Demand();
+            return _ended.Task;
+        }
+    }
+
+    /// <summary>Like <see cref="DemandAsync"/>, for a caller that does not wait.</summary>
+    public void Demand()
+    {
+        lock (_gate)
+        {
             _isDemanded = true;
             _wanted.Complete();
-            return _ended.Task;
         }
     }
 
