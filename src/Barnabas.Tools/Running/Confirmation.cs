@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Text;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
 
 namespace Barnabas.Tools.Running;
 
@@ -24,13 +26,33 @@ internal sealed class Confirmation(Connection connection)
             throw new ToolException($"{sentence}: add {Yes.Name} to go on.");
         }
 
-        run.Context.Error.WriteLine($"{sentence}.");
-        run.Context.Error.Write("Go on? [y/N] ");
-        using var keyboard = new StreamReader(run.Context.Input, leaveOpen: true);
-        string? answer = await Task.Run(keyboard.ReadLine, run.Cancellation).WaitAsync(run.Cancellation).ConfigureAwait(false);
-        if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+        if (await AskAsync(run, [$"{sentence}."], "Go on? [y/N]").ConfigureAwait(false) is not ("Y" or "YES"))
         {
             throw new ToolException("Nothing was changed.");
         }
+    }
+
+    /// <summary>Asks the person at the terminal, and returns the answer in upper case.</summary>
+    public static async Task<string> AskAsync(Invocation run, IEnumerable<string> explanation, string question)
+    {
+        // The preview is still in the buffer of standard output.
+        await run.Out.FlushAsync(run.Cancellation).ConfigureAwait(false);
+        run.Context.Error.WriteLines(explanation);
+        run.Context.Error.Write($"{question} ");
+        string answer = await Task.Run(() => ReadLine(run.Context.Input), run.Cancellation)
+            .WaitAsync(run.Cancellation).ConfigureAwait(false);
+        return answer.Trim().ToUpperInvariant();
+    }
+
+    /// <summary>Has no buffer, which could take the answer to the next question.</summary>
+    private static string ReadLine(Stream keyboard)
+    {
+        var line = new StringBuilder();
+        while (keyboard.ReadByte() is not (-1 or '\n') and var next)
+        {
+            line.Append((char)next);
+        }
+
+        return line.ToString();
     }
 }

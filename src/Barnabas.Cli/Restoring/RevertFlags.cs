@@ -1,0 +1,36 @@
+using System.CommandLine;
+using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Running;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary>The flags of a revert. A command that does more can replace a flag, to describe it in its own words.</summary>
+internal sealed class RevertFlags
+{
+    public IEnumerable<Option> All => [Config, Container, Since, Until, DryRun, AcceptLoss, Confirmation.Yes, .. Connection.All];
+
+    public Option<string?> Config { get; init; } =
+        Flags.Text("--config", "file", "Any broker's configuration, which names the object store.");
+
+    public Option<bool> Container { get; init; } =
+        Flags.Switch("--container", "Takes the configuration from KAFKA_... variables, as server start --container does.");
+
+    public Option<string?> Since { get; init; } = Flags.Text(
+        "--since", "time", "When the wrong writes began: a time such as 2026-01-31T12:00 (UTC), or a while ago such as 2h.");
+
+    public Option<string?> Until { get; init; } =
+        Flags.Text("--until", "time", "When they ended (default: now). A key that was written after this time keeps its value.");
+
+    public Option<bool> DryRun { get; init; } = Flags.Switch("--dry-run", "Counts the keys, and changes nothing.");
+
+    public Option<bool> AcceptLoss { get; init; } =
+        Flags.Switch("--accept-loss", "Continues although the backup lacks records. A key may then get an older value, or a tombstone.");
+
+    public Connection Connection { get; } = new()
+    {
+        HasDefaults = true,
+        OnlyReads = static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name == "--dry-run" && parsed.Has(flag)),
+    };
+
+    public Confirmation Confirmation => field ??= new Confirmation(Connection);
+}
