@@ -8,6 +8,9 @@ internal sealed record KeyedRecord(int Partition, long Offset, long Timestamp, b
 {
     /// <summary>If it is set, records between this offset and <see cref="Offset"/> have been removed.</summary>
     public long? GapStart { get; init; }
+
+    /// <summary>Whether the broker has set the timestamp.</summary>
+    public bool HasAppendTime { get; init; }
 }
 
 /// <summary>What a revert does with a key that was written in its period.</summary>
@@ -53,17 +56,27 @@ internal sealed class KeyChanges
 
     public bool HasAllKeys => _firstHash == 0 && _endHash == Hashes;
 
-    public IEnumerable<(int Partition, KeyFate Fate)> Fates => _changes.Select(static one => (one.Key.Partition, one.Value.Fate));
+    public IEnumerable<(int Partition, KeyFate Fate)> Fates => OfPeriod.Select(static one => (one.Key.Partition, one.Value.Fate));
 
     /// <summary>How many keys may have had a removed record as their last one before the period.</summary>
-    public int Doubtful => _changes.Count(
+    public int Doubtful => OfPeriod.Count(
         one => one.Value.Later is null && (one.Value.Earlier?.Offset ?? -1) < _since.LastMissing(one.Key.Partition));
+
+    /// <summary>How many keys would get another value if the undecided writes at the period's start were wrong.</summary>
+    public int UndecidedAtStart => _changes.Values.Count(
+        static change => change.Later is null && !HaveSameContent(change.Reverted, change.SurelyEarlier ?? change.Tombstone));
+
+    /// <summary>How many keys would get another value if the undecided writes at the period's end were correct.</summary>
+    public int UndecidedAtEnd => _changes.Values.Count(
+        static change => change is { IsNearEnd: true, Fate: KeyFate.Reverted or KeyFate.Deleted });
 
     /// <summary>The records that must be appended now.</summary>
     public IEnumerable<KeyedRecord> Corrections =>
         from change in _changes.Values
-        where !HaveSameContent(change.Wanted, change.Last)
+        where change.IsInPeriod && !HaveSameContent(change.Wanted, change.Last)
         select change.Wanted;
+
+    private IEnumerable<KeyValuePair<Slot, Change>> OfPeriod => _changes.Where(static one => one.Value.IsInPeriod);
 
     /// <summary>Returns the changes of one range of hashes after another. Each range takes two passes over the topic.</summary>
     /// <param name="read">Returns all committed records with keys, each partition's in order.</param>
@@ -92,13 +105,14 @@ internal sealed class KeyChanges
     public void Add(KeyedRecord record)
     {
         bool isEarlier = !_since.IsAfter(record);
-        bool isLater = !isEarlier && _until.IsAfter(record);
+        bool isSurelyEarlier = isEarlier && !_since.IsUndecided(record);
+        bool isLater = _until.IsAfter(record) && !isEarlier;
         var slot = new Slot(record.Partition, record.Key, Crc32C.Compute(record.Key));
         if (_changes.TryGetValue(slot, out Change? change))
         {
             _bytes -= change.Bytes;
         }
-        else if (isEarlier || isLater || slot.Hash < _firstHash || slot.Hash >= _endHash)
+        else if (isSurelyEarlier || isLater || slot.Hash < _firstHash || slot.Hash >= _endHash)
         {
             return;
         }
@@ -111,8 +125,14 @@ internal sealed class KeyChanges
         if (isEarlier)
         {
             change.Earlier = record;
+            change.SurelyEarlier = isSurelyEarlier ? record : change.SurelyEarlier;
         }
-        else if (isLater && record.Offset != change.AppendedAt)
+        else if (!isLater)
+        {
+            change.IsInPeriod = true;
+            change.IsNearEnd |= _until.IsUndecided(record);
+        }
+        else if (record.Offset != change.AppendedAt)
         {
             // Even if a correction has just overtaken it, the record is the key's right value.
             change.Later = record;
@@ -171,6 +191,15 @@ internal sealed class KeyChanges
         /// <summary>The key's last record before the period.</summary>
         public KeyedRecord? Earlier { get; set; }
 
+        /// <summary>The same without the undecided records.</summary>
+        public KeyedRecord? SurelyEarlier { get; set; }
+
+        /// <summary>False if only an undecided record before the period has brought the key here.</summary>
+        public bool IsInPeriod { get; set; }
+
+        /// <summary>Whether one of the key's records in the period may have come after it.</summary>
+        public bool IsNearEnd { get; set; }
+
         /// <summary>The last record after the period that this revert has not written.</summary>
         public KeyedRecord? Later { get; set; }
 
@@ -180,7 +209,8 @@ internal sealed class KeyChanges
 
         public KeyedRecord Wanted => Later ?? Reverted;
 
-        public long Bytes => Overhead + SizeOf(Earlier) + SizeOf(Last);
+        public long Bytes =>
+            Overhead + SizeOf(Earlier) + SizeOf(Last) + (ReferenceEquals(SurelyEarlier, Earlier) ? 0 : SizeOf(SurelyEarlier));
 
         public KeyFate Fate => this switch
         {
@@ -190,6 +220,8 @@ internal sealed class KeyChanges
             _ => KeyFate.Deleted,
         };
 
-        private KeyedRecord Reverted => Earlier ?? Last with { Value = null, Headers = [] };
+        public KeyedRecord Reverted => Earlier ?? Tombstone;
+
+        public KeyedRecord Tombstone => Last with { Value = null, Headers = [] };
     }
 }

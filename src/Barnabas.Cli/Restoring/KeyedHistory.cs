@@ -77,8 +77,8 @@ internal sealed class KeyedHistory(
                 {
                     if (record.Key is { } key)
                     {
-                        yield return WithGap(
-                            new KeyedRecord(record.Partition, record.Offset, record.Timestamp, key, record.Value, record.Headers));
+                        var keyed = new KeyedRecord(record.Partition, record.Offset, record.Timestamp, key, record.Value, record.Headers);
+                        yield return WithGap(keyed with { HasAppendTime = record.TimestampType == TimestampType.LogAppendTime });
                     }
                 }
             }
@@ -88,6 +88,7 @@ internal sealed class KeyedHistory(
     private static List<KeyedRecord> RecordsOf(int partition, ReadOnlyMemory<byte> batch)
     {
         List<KeyedRecord> keyed = [];
+        bool hasAppendTime = new RecordBatchHeader(batch.Span).Attributes.IsLogAppendTime;
         using BatchRecords records = SavedBatches.Open(batch);
         foreach (Record record in records)
         {
@@ -99,7 +100,10 @@ internal sealed class KeyedHistory(
 
             if (record.Key is { } key)
             {
-                keyed.Add(new KeyedRecord(partition, record.Offset, record.Timestamp, key.ToArray(), record.Value?.ToArray(), headers));
+                keyed.Add(new KeyedRecord(partition, record.Offset, record.Timestamp, key.ToArray(), record.Value?.ToArray(), headers)
+                {
+                    HasAppendTime = hasAppendTime,
+                });
             }
         }
 

@@ -7,7 +7,8 @@ namespace Barnabas.Cli.Restoring;
 /// <summary>The flags of a revert. A command that does more can replace a flag, to describe it in its own words.</summary>
 internal sealed class RevertFlags
 {
-    public IEnumerable<Option> All => [Config, Container, Since, Until, DryRun, AcceptLoss, Confirmation.Yes, .. Connection.All];
+    public IEnumerable<Option> All =>
+        [Config, Container, Since, Until, NearSince.Flag, NearUntil.Flag, DryRun, AcceptLoss, Confirmation.Yes, .. Connection.All];
 
     public Option<string?> Config { get; init; } =
         Flags.Text("--config", "file", "Any broker's configuration, which names the object store.");
@@ -20,6 +21,10 @@ internal sealed class RevertFlags
 
     public Option<string?> Until { get; init; } =
         Flags.Text("--until", "time", "When they ended (default: now). A key that was written after this time keeps its value.");
+
+    public CutDecision NearSince { get; } = new("--since", isStart: true);
+
+    public CutDecision NearUntil { get; } = new("--until", isStart: false);
 
     public Option<bool> DryRun { get; init; } = Flags.Switch("--dry-run", "Counts the keys, and changes nothing.");
 

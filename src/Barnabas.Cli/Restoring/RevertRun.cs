@@ -6,6 +6,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;
@@ -19,6 +20,13 @@ namespace Barnabas.Cli.Restoring;
 /// <summary>One revert, from its flags to its last line: it previews, asks and appends. Used once.</summary>
 internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicName)
 {
+    private static readonly TimeSpan PointTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly bool? _nearSince = flags.NearSince.Given(run);
+    private readonly bool? _nearUntil = flags.NearUntil.Given(run);
+    private readonly HashSet<string> _warnings = [];
+    private bool _hasAskedForPoint;
+
     /// <summary>Returns the exit code.</summary>
     public async Task<int> RunAsync()
     {
@@ -36,7 +44,8 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
         {
             StoreAddress address = RestoreTool.AddressOf(node);
             using IObjectStore store = RestoreTool.Open(address, run.Context.Time);
-            await RevertAsync(new RemoteSegments(store, address.KeyPrefix), sinceMs, untilMs).ConfigureAwait(false);
+            await using AdminClient admin = await run.OpenAdminAsync(flags.Connection).ConfigureAwait(false);
+            await RevertAsync(admin, new RemoteSegments(store, address.KeyPrefix), sinceMs, untilMs).ConfigureAwait(false);
             return 0;
         }
         catch (RestoreException refusal)
@@ -49,9 +58,9 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
         }
     }
 
-    private async Task RevertAsync(RemoteSegments segments, long sinceMs, long? untilMs)
+    /// <summary>Begins again, once, if it has had to save a restore point.</summary>
+    private async Task RevertAsync(AdminClient admin, RemoteSegments segments, long sinceMs, long? untilMs)
     {
-        await using AdminClient admin = await run.OpenAdminAsync(flags.Connection).ConfigureAwait(false);
         TopicDescription topic = await KnownTopic.DescribeAsync(run, admin, topicName).ConfigureAwait(false);
         TopicCopy copy = await FindCopyAsync(segments, topic, admin.Cluster.View.ClusterId, sinceMs).ConfigureAwait(false);
         await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(await ConsumerOptionsAsync().ConfigureAwait(false));
@@ -60,28 +69,86 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
         long[] ends = await history.EndsAsync().ConfigureAwait(false);
         if (copy.Partitions.FirstOrDefault(saved => saved.End > ends.ElementAtOrDefault(saved.Partition)) is { } ahead)
         {
-            throw new ToolException($"{topic.Name}-{ahead.Partition} has lost records since the last restore point. Wait for the next one.");
+            if (!await TrySavePointAsync(admin).ConfigureAwait(false))
+            {
+                throw new ToolException($"{topic.Name}-{ahead.Partition} has lost records since the last restore point. Wait for the next one.");
+            }
+
+            await RevertAsync(admin, segments, sinceMs, untilMs).ConfigureAwait(false);
+            return;
         }
 
         IReadOnlyList<TopicState> states = copy.Joined!.States;
-        TimeCut until = untilMs is null ? TimeCut.At(ends) : TimeCut.Of(untilMs.Value, states, ends);
-        var revert = new TopicRevert(run, topic.Name, history, TimeCut.Of(sinceMs, states, ends), until);
+        var cuts = new TimeCuts(run, admin, states, ends);
+        TimeCut since = await cuts.AtAsync(sinceMs).ConfigureAwait(false);
+        TimeCut until = untilMs is null ? TimeCut.At(ends) : await cuts.AtAsync(untilMs.Value).ConfigureAwait(false);
+        since.AreUncertainAfter = _nearSince;
+        until.AreUncertainAfter = _nearUntil;
+        var revert = new TopicRevert(run, topic.Name, history, since, until);
+        await revert.CountAsync().ConfigureAwait(false);
+        bool isAfterBackup = states[^1].Kept.TakenAtMs < sinceMs || copy.Undecided.Count > 0;
+        if (revert.Doubtful > 0 && isAfterBackup && await TrySavePointAsync(admin).ConfigureAwait(false))
+        {
+            await RevertAsync(admin, segments, sinceMs, untilMs).ConfigureAwait(false);
+            return;
+        }
+
+        await DecideAsync(revert, flags.NearSince, since, revert.UndecidedAtStart).ConfigureAwait(false);
+        await DecideAsync(revert, flags.NearUntil, until, revert.UndecidedAtEnd).ConfigureAwait(false);
         string end = untilMs is null ? "now" : RestoreWords.Time(untilMs.Value);
         run.Results.Tell($"Writes to {topic.Name} from {RestoreWords.Time(sinceMs)} until {end} count as wrong.");
-        long count = await revert.PreviewAsync().ConfigureAwait(false);
+        long count = revert.Preview();
         if (revert.Doubtful > 0)
         {
-            bool isAfterBackup = states[^1].Kept.TakenAtMs < sinceMs || copy.Undecided.Count > 0;
             RefuseUnlessAccepted(DoubtOf(revert.Doubtful, isAfterBackup));
         }
 
+        // Both 2h and now would mean other times in a second run.
+        string period = $"{flags.Since.Name} {sinceMs}{flags.NearSince.ArgumentsFor(since)} "
+            + $"{flags.Until.Name} {untilMs ?? nowMs}{flags.NearUntil.ArgumentsFor(until)}";
+        await AppendAsync(revert, count, period).ConfigureAwait(false);
+    }
+
+    private async Task<bool> TrySavePointAsync(AdminClient admin)
+    {
+        if (_hasAskedForPoint)
+        {
+            return false;
+        }
+
+        _hasAskedForPoint = true;
+        return (await RestorePoints.SaveAsync(admin, topicName, PointTimeout, run.Context.Time, run.Cancellation).ConfigureAwait(false)).IsSaved;
+    }
+
+    private async Task DecideAsync(TopicRevert revert, CutDecision decision, TimeCut cut, long keys)
+    {
+        if (keys == 0)
+        {
+            return;
+        }
+
+        if (!run.Context.IsInputTerminal || run.Has(flags.Confirmation.Yes) || run.Has(flags.DryRun))
+        {
+            decision.WarnOrRefuse(run, cut, keys, run.Has(flags.DryRun));
+            return;
+        }
+
+        await decision.AskAsync(run, cut, keys).ConfigureAwait(false);
+        if (cut.AreUncertainAfter == true)
+        {
+            await revert.CountAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task AppendAsync(TopicRevert revert, long count, string period)
+    {
         if (run.Has(flags.DryRun) || count == 0)
         {
             run.Results.Tell(run.Has(flags.DryRun) ? "This was a dry run, so nothing has changed." : "There is nothing to revert.");
             return;
         }
 
-        await flags.Confirmation.RequireAsync(run, $"overwrites {RestoreWords.Count(count, "key")} of {topic.Name}").ConfigureAwait(false);
+        await flags.Confirmation.RequireAsync(run, $"overwrites {RestoreWords.Count(count, "key")} of {topicName}").ConfigureAwait(false);
         await using var producer = new KafkaProducer<byte[]?, byte[]?>(await ProducerOptionsAsync().ConfigureAwait(false));
         try
         {
@@ -89,9 +156,7 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
         }
         catch
         {
-            // Both 2h and now would mean other times by then.
-            string times = $"{flags.Since.Name} {sinceMs} {flags.Until.Name} {untilMs ?? nowMs}";
-            run.Context.Error.WriteLine($"Some keys of {topic.Name} may still be wrong. Run the command again with {times}.");
+            run.Context.Error.WriteLine($"Some keys of {topicName} may still be wrong. Run the command again with {period}.");
             throw;
         }
     }
@@ -151,7 +216,7 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
             throw new ToolException([.. losses, Consequence, $"To accept that, add {flags.AcceptLoss.Name}."]);
         }
 
-        foreach (string line in losses.Append(Consequence))
+        foreach (string line in losses.Append(Consequence).Where(_warnings.Add))
         {
             run.Context.Error.WriteLine(line);
         }

@@ -1,52 +1,87 @@
-using Barnabas.Broker.Restoring;
+using Barnabas.Protocol.History;
 
 namespace Barnabas.Cli.Restoring;
 
 /// <summary>
-/// Finds the offset that each partition had reached at a time. Producers choose their timestamps, so these decide only between the
-/// restore points before and after that time. Owned by one task.
+/// Tells the records that were appended before a time from the others. Producers choose their timestamps, so these decide only
+/// within each partition's <see cref="AppendWindow"/>, and an early one proves nothing unless the leader confirms it. Owned by one task.
 /// </summary>
-/// <param name="timeMs">The time.</param>
-/// <param name="earliest">For each partition, an offset that it had reached by then.</param>
-/// <param name="latest">For each partition, an offset that it had not passed. The first record after the time lowers it.</param>
-internal sealed class TimeCut(long timeMs, long[] earliest, long[] latest)
+internal sealed class TimeCut(long timeMs, IEnumerable<AppendWindow> windows)
 {
-    private readonly Dictionary<int, long> _lastMissing = [];
+    private readonly Cut[] _cuts = [.. windows.Select(static window => new Cut(window))];
 
-    /// <summary>The partitions have reached <paramref name="ends"/> since their last restore point.</summary>
-    public static TimeCut Of(long timeMs, IReadOnlyList<TopicState> states, long[] ends)
-    {
-        TopicState? before = states.LastOrDefault(state => state.Kept.TimeMs <= timeMs);
-        long[] earliest = [.. ends.Select((_, index) => before?.Copies.GetValueOrDefault(index)?.End ?? 0)];
-        long[] latest = [.. ends.Select((end, index) => FirstEndAfter(index) ?? end)];
-        return new TimeCut(timeMs, earliest, latest);
+    public long TimeMs => timeMs;
 
-        long? FirstEndAfter(int partition) =>
-            states.Select(state => state.Copies.GetValueOrDefault(partition)).FirstOrDefault(copy => copy?.AsOfMs >= timeMs)?.End;
-    }
+    /// <summary>The user's decision on the uncertain records. Without one, they count as before the time.</summary>
+    public bool? AreUncertainAfter { get; set; }
 
-    public static TimeCut At(long[] offsets) => new(long.MaxValue, offsets, [.. offsets]);
+    /// <summary>After a pass, whether the timestamps around the time are known to differ from the times of appending.</summary>
+    public bool HasMisleadingTimestamps => Array.Exists(_cuts, static cut => cut.IsMisleading);
+
+    public static TimeCut At(long[] offsets) => new(long.MaxValue, offsets.Select(static offset => new AppendWindow(offset, offset)));
 
     /// <summary>Each partition's records must come in order.</summary>
     public bool IsAfter(KeyedRecord record)
     {
-        if (record.Offset >= earliest[record.Partition] && record.Timestamp >= timeMs)
+        Cut cut = _cuts[record.Partition];
+        if (record.Offset >= cut.Window.Earliest && record.Offset < cut.Window.Latest && cut.Trust(record) && record.Timestamp >= timeMs)
         {
-            latest[record.Partition] = Math.Min(latest[record.Partition], record.Offset);
+            cut.Latest = Math.Min(cut.Latest, record.Offset);
         }
 
-        long gapEnd = Math.Min(record.Offset, latest[record.Partition]);
-        if (record.GapStart is { } gapStart && Math.Max(gapStart, earliest[record.Partition]) < gapEnd)
+        long gapEnd = Math.Min(record.Offset, cut.Latest);
+        if (record.GapStart is { } gapStart && Math.Max(gapStart, cut.Window.Saved) < gapEnd)
         {
-            _lastMissing[record.Partition] = Math.Max(LastMissing(record.Partition), gapEnd - 1);
+            cut.LastMissing = Math.Max(cut.LastMissing, gapEnd - 1);
         }
 
-        return record.Offset >= latest[record.Partition];
+        return record.Offset >= cut.Latest || (AreUncertainAfter == true && cut.IsUncertain(record));
     }
+
+    /// <summary>Whether a record may lie on either side, and the user has not decided. Call <see cref="IsAfter"/> first.</summary>
+    public bool IsUndecided(KeyedRecord record) => AreUncertainAfter is null && _cuts[record.Partition].IsUncertain(record);
 
     /// <summary>
     /// Returns the last removed offset that may have been written before the time, or -1. Those before the last restore point do not
     /// count, because the point has the records that replaced them.
     /// </summary>
-    public long LastMissing(int partition) => _lastMissing.GetValueOrDefault(partition, -1);
+    public long LastMissing(int partition) => _cuts[partition].LastMissing;
+
+    private sealed class Cut(AppendWindow window)
+    {
+        private long _lastSeen = -1;
+        private long _newestMs = window.FromMs;
+
+        public AppendWindow Window => window;
+
+        /// <summary>The first record after the time lowers it.</summary>
+        public long Latest { get; set; } = window.Latest;
+
+        public long LastMissing { get; set; } = -1;
+
+        public bool IsMisleading { get; private set; } = window.Span is { IsAccurate: false };
+
+        public bool IsUncertain(KeyedRecord record) =>
+            record.Offset >= window.Earliest && record.Offset < Latest && !record.HasAppendTime && window.Span is not { IsAccurate: true };
+
+        /// <summary>Weighs a record of the window, and returns whether it was appended no earlier than its timestamp says.</summary>
+        public bool Trust(KeyedRecord record)
+        {
+            if (record.HasAppendTime || window.Span is not null)
+            {
+                return record.HasAppendTime || window.Span is { HasFutureTimestamps: false };
+            }
+
+            // An ordinary producer's timestamps lie between the two restore points, and rise with the offsets.
+            bool isFuture = record.Timestamp - AppendSpan.MaxSkewMs > window.ToMs;
+            if (record.Offset > _lastSeen)
+            {
+                _lastSeen = record.Offset;
+                IsMisleading |= isFuture || record.Timestamp < _newestMs - AppendSpan.MaxSkewMs;
+                _newestMs = Math.Max(_newestMs, record.Timestamp);
+            }
+
+            return !isFuture;
+        }
+    }
 }

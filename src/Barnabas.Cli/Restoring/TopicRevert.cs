@@ -17,43 +17,68 @@ internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory his
     /// <summary>After this many corrections, the revert looks for writes that they have overtaken.</summary>
     private const int MaxCorrections = 5000;
 
-    /// <summary>The preview's result, unless that was too large to keep.</summary>
+    private readonly Dictionary<(int Partition, KeyFate Fate), long> _counts = [];
+
+    /// <summary>The count's result, unless that was too large to keep.</summary>
     private KeyChanges? _found;
 
-    /// <summary>After the preview, how many keys may get an older value than their last one before the period.</summary>
+    /// <summary>After the count, how many keys may get an older value than their last one before the period.</summary>
     public long Doubtful { get; private set; }
 
-    /// <summary>Shows what becomes of the keys, and returns how many need a record.</summary>
-    public async Task<long> PreviewAsync()
+    /// <inheritdoc cref="KeyChanges.UndecidedAtStart"/>
+    public long UndecidedAtStart { get; private set; }
+
+    /// <inheritdoc cref="KeyChanges.UndecidedAtEnd"/>
+    public long UndecidedAtEnd { get; private set; }
+
+    /// <summary>Finds out what becomes of the keys. Call it again after a decision has moved a cut.</summary>
+    public async Task CountAsync()
     {
-        Dictionary<(int Partition, KeyFate Fate), long> counts = [];
+        _found = null;
+        _counts.Clear();
+        Doubtful = 0;
+        UndecidedAtStart = 0;
+        UndecidedAtEnd = 0;
         await foreach (KeyChanges changes in FindAsync().ConfigureAwait(false))
         {
             _found = changes.HasAllKeys ? changes : null;
             Doubtful += changes.Doubtful;
+            UndecidedAtStart += changes.UndecidedAtStart;
+            UndecidedAtEnd += changes.UndecidedAtEnd;
             foreach (var fate in changes.Fates)
             {
-                counts[fate] = counts.GetValueOrDefault(fate) + 1;
+                _counts[fate] = _counts.GetValueOrDefault(fate) + 1;
             }
         }
+    }
 
+    /// <summary>Shows the count, and returns how many keys need a record.</summary>
+    public long Preview()
+    {
         KeyFate[] fates = Enum.GetValues<KeyFate>();
         var listing = new Listing("Keys that were written in the period", "Topic", "Partition", "Reverted", "Deleted", "Spared", "Unchanged");
-        foreach (int partition in counts.Keys.Select(static key => key.Partition).Distinct().Order())
+        foreach (int partition in _counts.Keys.Select(static key => key.Partition).Distinct().Order())
         {
-            listing.Add([topic, partition, .. fates.Select(fate => (object)counts.GetValueOrDefault((partition, fate)))]);
+            listing.Add([topic, partition, .. fates.Select(fate => (object)_counts.GetValueOrDefault((partition, fate)))]);
         }
 
-        run.Results.Show(listing, writer =>
+        // The totals explain themselves, so a terminal gets the table of partitions only on request.
+        if (run.Results.Form == OutputForm.Json || (run.Results.Form == OutputForm.Table && run.HasChosenForm))
         {
-            writer.WriteLine($"Keys that get their earlier value: {Total(KeyFate.Reverted)}");
-            writer.WriteLine($"New keys that get a tombstone: {Total(KeyFate.Deleted)}");
-            writer.WriteLine($"Keys that keep a later value: {Total(KeyFate.Spared)}");
-            writer.WriteLine($"Keys that have their earlier value already: {Total(KeyFate.Unchanged)}");
-        });
+            run.Results.Show(listing, static _ => { });
+        }
+        else
+        {
+            run.Results.Tell(
+                $"Keys that get their earlier value: {Total(KeyFate.Reverted)}",
+                $"New keys that get a tombstone: {Total(KeyFate.Deleted)}",
+                $"Keys that keep a later value: {Total(KeyFate.Spared)}",
+                $"Keys that have their earlier value already: {Total(KeyFate.Unchanged)}");
+        }
+
         return Total(KeyFate.Reverted) + Total(KeyFate.Deleted);
 
-        long Total(KeyFate fate) => counts.Where(one => one.Key.Fate == fate).Sum(static one => one.Value);
+        long Total(KeyFate fate) => _counts.Where(one => one.Key.Fate == fate).Sum(static one => one.Value);
     }
 
     public async Task AppendAsync(KafkaProducer<byte[]?, byte[]?> producer)

@@ -25,4 +25,7 @@ internal enum HistoryKind : sbyte
 
     /// <summary>The latest changes that users have made to any resource. The name is empty.</summary>
     Changes = 7,
+
+    /// <summary>No events, but the appends to a compacted topic just before and after a time.</summary>
+    Appends = 8,
 }

@@ -17,6 +17,9 @@ internal sealed record HistoryQuery(HistoryKind Kind, string Name, int Partition
     /// <summary>Set between brokers: the receiver returns only its own events, and does not query other brokers.</summary>
     public bool IsLocal { get; init; }
 
+    /// <summary>Only for <see cref="HistoryKind.Appends"/>.</summary>
+    public long TimeMs { get; init; }
+
     /// <summary>Returns the query in a request, or null if it has none.</summary>
     /// <exception cref="ProtocolException">The field is malformed.</exception>
     public static HistoryQuery? Of(DescribeClusterRequest request)
@@ -27,7 +30,11 @@ internal sealed record HistoryQuery(HistoryKind Kind, string Name, int Partition
         }
 
         var reader = new MessageReader(found.Data) { RefusesLongStrings = true };
-        return new((HistoryKind)reader.ReadInt8(), reader.ReadString(flexible: true, nameof(Name)), reader.ReadInt32()) { IsLocal = reader.ReadBoolean() };
+        return new((HistoryKind)reader.ReadInt8(), reader.ReadString(flexible: true, nameof(Name)), reader.ReadInt32())
+        {
+            IsLocal = reader.ReadBoolean(),
+            TimeMs = reader.Remaining >= sizeof(long) ? reader.ReadInt64() : 0,
+        };
     }
 
     public DescribeClusterRequest ToRequest()
@@ -37,6 +44,11 @@ internal sealed record HistoryQuery(HistoryKind Kind, string Name, int Partition
         writer.WriteString(Name, flexible: true, nameof(Name));
         writer.WriteInt32(Partition);
         writer.WriteBoolean(IsLocal);
+        if (TimeMs != 0)
+        {
+            writer.WriteInt64(TimeMs);
+        }
+
         return new() { UnknownTaggedFields = [new(Tag, writer.WrittenSpan.ToArray())] };
     }
 }

@@ -15,6 +15,9 @@ internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent
     /// <summary>The share partitions of the group or topic, as they are now.</summary>
     public IReadOnlyList<QueueStatus> Queues { get; init; } = [];
 
+    /// <summary>For <see cref="HistoryKind.Appends"/>: at most two spans for each replica.</summary>
+    public IReadOnlyList<AppendSpan> Appends { get; init; } = [];
+
     /// <summary>Returns the report in a response, or null if the broker does not support such queries.</summary>
     /// <exception cref="ProtocolException">The field is malformed.</exception>
     public static HistoryReport? Of(DescribeClusterResponse response)
@@ -45,7 +48,14 @@ internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent
             queues[i] = QueueStatus.Read(ref reader);
         }
 
-        return new(error, events, unknown) { Queues = queues };
+        int spans = reader.Remaining == 0 ? 0 : reader.ReadArrayLength(flexible: true, AppendSpan.Size, nameof(Appends));
+        var appends = new AppendSpan[spans];
+        for (int i = 0; i < appends.Length; i++)
+        {
+            appends[i] = AppendSpan.Read(ref reader);
+        }
+
+        return new(error, events, unknown) { Queues = queues, Appends = appends };
     }
 
     public DescribeClusterResponse ToResponse()
@@ -65,12 +75,21 @@ internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent
         }
 
         writer.WriteInt32List([.. UnknownNodes], flexible: true, nullable: false, nameof(UnknownNodes));
-        if (Queues.Count > 0)
+        if (Queues.Count + Appends.Count > 0)
         {
             writer.WriteArrayLength(Queues.Count, flexible: true);
             foreach (var queue in Queues)
             {
                 queue.Write(writer);
+            }
+        }
+
+        if (Appends.Count > 0)
+        {
+            writer.WriteArrayLength(Appends.Count, flexible: true);
+            foreach (AppendSpan span in Appends)
+            {
+                span.Write(writer);
             }
         }
 

@@ -13,6 +13,7 @@ internal sealed class Invocation
         Parsed = parsed;
         Context = context;
         Cancellation = cancellation;
+        HasChosenForm = parsed.Has(output);
         Results = new Presenter(context, FormOf(parsed.GetValue(output), context));
     }
 
@@ -23,6 +24,9 @@ internal sealed class Invocation
     public CancellationToken Cancellation { get; }
 
     public Presenter Results { get; }
+
+    /// <summary>Whether the user has given <c>--output</c>.</summary>
+    public bool HasChosenForm { get; }
 
     /// <summary>The connection of the latest admin client; null before the first.</summary>
     public Connection? Connection { get; private set; }

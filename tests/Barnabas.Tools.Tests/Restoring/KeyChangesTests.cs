@@ -62,7 +62,7 @@ public sealed class KeyChangesTests
         Append("a", "bad", timestamp: 1000);
         Append("b", "from the past", timestamp: 0);
 
-        KeyChanges changes = Assert.Single(await FindAsync(new TimeCut(timeMs: 100, earliest: [1], latest: [3])));
+        KeyChanges changes = Assert.Single(await FindAsync(new TimeCut(timeMs: 100, [new AppendWindow(1, 3)])));
 
         Assert.Equal(["a=from the future", "b=good"], changes.Corrections.Select(Text).Order());
     }
@@ -84,10 +84,47 @@ public sealed class KeyChangesTests
         _log[removed + 1] = _log[removed + 1] with { GapStart = removed };
         _log.RemoveAt(removed);
 
-        var since = new TimeCut(timeMs: 5, earliest: [2], latest: [10]);
+        var since = new TimeCut(timeMs: 5, [new AppendWindow(2, 10)]);
         var ranges = KeyChanges.FindAsync(() => _log.ToAsyncEnumerable(), since, TimeCut.At([9]), long.MaxValue);
 
         Assert.Equal(doubtful, Assert.Single(await ranges.ToListAsync()).Doubtful);
+    }
+
+    [Theory]
+    [InlineData(null, 2, "sure=good")]
+    [InlineData(false, 0, "sure=good")]
+    [InlineData(true, 0, "changed=good new=null sure=good")]
+    public async Task An_early_timestamp_leaves_a_key_undecided_if_the_decision_changes_its_value(
+        bool? areWrong, int undecided, string corrections)
+    {
+        Array.ForEach(["changed", "same", "spared", "sure"], key => Append(key, "good"));
+        Array.ForEach(["changed", "new", "spared"], key => Append(key, "bad"));
+        Append("same", "good");
+        Append("sure", "bad", timestamp: 100);
+        Append("spared", "later");
+        var since = new TimeCut(timeMs: 100, [new AppendWindow(4, 10)]) { AreUncertainAfter = areWrong };
+
+        KeyChanges changes = await FindAsync(since, TimeCut.At([9]));
+
+        Assert.Equal(undecided, changes.UndecidedAtStart);
+        Assert.Equal(corrections, string.Join(' ', changes.Corrections.Select(Text).Order()));
+    }
+
+    [Theory]
+    [InlineData(null, 1, "fixed=good sure=good")]
+    [InlineData(false, 0, "fixed=good sure=good")]
+    [InlineData(true, 0, "sure=good")]
+    public async Task A_correct_write_with_an_early_timestamp_at_the_end_is_undecided(bool? areCorrect, int undecided, string corrections)
+    {
+        Array.ForEach(["fixed", "sure"], key => Append(key, "good"));
+        Array.ForEach(["fixed", "sure"], key => Append(key, "bad"));
+        Append("fixed", "better");
+        var until = new TimeCut(timeMs: 100, [new AppendWindow(4, 5)]) { AreUncertainAfter = areCorrect };
+
+        KeyChanges changes = await FindAsync(TimeCut.At([2]), until);
+
+        Assert.Equal(undecided, changes.UndecidedAtEnd);
+        Assert.Equal(corrections, string.Join(' ', changes.Corrections.Select(Text).Order()));
     }
 
     private static string Text(KeyedRecord record) =>
@@ -99,6 +136,9 @@ public sealed class KeyChangesTests
         _log.Add(new KeyedRecord(0, _log.Count, timestamp ?? _log.Count, Encoding.UTF8.GetBytes(key), bytes, []));
         return _log.Count - 1;
     }
+
+    private async Task<KeyChanges> FindAsync(TimeCut since, TimeCut until) =>
+        Assert.Single(await KeyChanges.FindAsync(() => _log.ToAsyncEnumerable(), since, until, long.MaxValue).ToListAsync());
 
     private async Task<List<KeyChanges>> FindAsync(TimeCut since, long maxBytes = long.MaxValue) =>
         await KeyChanges.FindAsync(() => _log.ToAsyncEnumerable(), since, TimeCut.At([_log.Count]), maxBytes).ToListAsync();

@@ -1,6 +1,10 @@
+using System.Text;
+using Barnabas.Cli.Restoring;
 using Barnabas.Client;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Operations.Topics;
+using Barnabas.Tools.Running;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Restoring;
@@ -56,7 +60,7 @@ public sealed class RevertTests
     }
 
     [Fact]
-    public async Task Markers_and_aborted_records_are_not_missing_once_a_restore_point_has_them()
+    public async Task A_restore_point_is_saved_to_tell_markers_and_aborted_records_from_missing_ones()
     {
         await using var site = await LostCluster.StartAsync(1, ("barnabas.remote.storage.backup.interval.ms", "3600000"));
         await site.Kafka.CreateTopicAsync(Prices.Topic, 1, ("cleanup.policy", "compact"));
@@ -69,8 +73,6 @@ public sealed class RevertTests
         long since = await UndoPageTests.NextMillisecondAsync();
         await TransactAsync("bad", commits: true, end: 8);
 
-        Assert.Contains("Try again after the next restore point", (await RevertAsync(site, $"--since {since} --yes")).Failed().Error);
-        await RestartAsync(site);
         (await RevertAsync(site, $"--since {since} --yes")).Succeeded();
 
         Assert.Equal(["old", "good", "bad", "good"], await ValuesAsync(site));
@@ -84,6 +86,86 @@ public sealed class RevertTests
         }
     }
 
+    [Fact]
+    public async Task Backlogs_with_old_timestamps_are_cut_by_when_any_of_the_brokers_appended_them()
+    {
+        await using var site = await LostCluster.StartAsync(2, ("barnabas.remote.storage.backup.interval.ms", "3600000"));
+        await site.Kafka.CreateTopicAsync(Prices.Topic, 2, ("cleanup.policy", "compact"));
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await using var admin = site.Kafka.CreateAdmin();
+        await SendAsync("old", timestamp: null, "a", "b");
+        await Poll.UntilAsync("a restore point", LostCluster.Bound, async () =>
+            await RestorePoints.SaveAsync(admin, Prices.Topic, LostCluster.Bound, TimeProvider.System, default) is { IsConsistent: true });
+        await SendAsync("good", timestamp: null, "a");
+        long since = await NextSecondAsync();
+        await SendAsync("bad", since - 5000, "a", "b");
+        long until = await NextSecondAsync();
+        await SendAsync("fixed", until - 5000, "b");
+
+        Assert.Equal("", (await RevertAsync(site, $"--since {since} --until {until} --yes")).Succeeded().Error);
+
+        foreach (int partition in (int[])[0, 1])
+        {
+            var records = await site.ReadAsync(new TopicPartition(Prices.Topic, partition), static record => $"{record.Key}={record.Value}");
+            Assert.Equal(["b=fixed", "a=good"], records[^2..]);
+        }
+
+        Task SendAsync(string value, long? timestamp, params string[] keys) => Task.WhenAll(
+            from partition in (int[])[0, 1]
+            from key in keys
+            select producer.SendAsync(new ProducerRecord<string, string>(Prices.Topic, partition, timestamp, key, value)));
+    }
+
+    [Fact]
+    public async Task After_a_restart_misleading_timestamps_need_a_decision_and_plausible_ones_a_warning()
+    {
+        await using var site = await LostCluster.StartAsync(1, ("barnabas.remote.storage.backup.interval.ms", "3600000"));
+        await site.Kafka.CreateTopicAsync(Prices.Topic, 1, ("cleanup.policy", "compact"));
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await WriteAsync(producer, "good");
+        await RestartAsync(site);
+        long since = await UndoPageTests.NextMillisecondAsync();
+        await WriteAsync(producer, "bad", since - 60_000);
+        await RestartAsync(site);
+
+        Assert.Contains("needs a decision", (await RevertAsync(site, $"--since {since} --dry-run")).Succeeded().Error);
+        Assert.Matches("(?s)writes to 1 key.*--near-since wrong", (await RevertAsync(site, $"--since {since} --yes")).Failed().Error);
+        Assert.Contains("it is wrong or correct", (await RevertAsync(site, $"--since {since} --near-since bad")).Failed().Error);
+        Assert.Contains("nothing to revert", (await RevertAsync(site, $"--since {since} --near-since correct")).Succeeded().Out);
+        Assert.Contains("earlier value: 1", (await RevertAsync(site, $"--since {since} --near-since wrong --dry-run")).Succeeded().Out);
+        await AnswerAsync(site, $"--since {since}", "\n", exitCode: 1);
+        Assert.Matches(@"(?s)\[w/c\].*earlier value: 1.*\[y/N\]", await AnswerAsync(site, $"--since {since}", "w\ny\n", exitCode: 0));
+        Assert.Equal(["good", "bad", "good"], await ValuesAsync(site));
+
+        await RestartAsync(site);
+        await WriteAsync(producer, "recent");
+        since = await UndoPageTests.NextMillisecondAsync();
+        await WriteAsync(producer, "bad");
+        await RestartAsync(site);
+
+        Assert.Contains("They count as correct", (await RevertAsync(site, $"--since {since} --yes")).Succeeded().Error);
+        Assert.Equal("recent", (await ValuesAsync(site))[^1]);
+    }
+
+    private static async Task<long> NextSecondAsync()
+    {
+        long next = ((NowMs / 1000) + 1) * 1000;
+        await Poll.UntilAsync("the clock", LostCluster.Bound, () => NowMs >= next);
+        return next;
+    }
+
+    /// <summary>Runs the command at a terminal, and returns the screen.</summary>
+    private static async Task<string> AnswerAsync(LostCluster site, string flags, string answers, int exitCode)
+    {
+        using var screen = new MemoryStream();
+        using var error = new StreamWriter(screen) { AutoFlush = true };
+        using var bound = new CancellationTokenSource(LostCluster.Bound);
+        var keyboard = new MemoryStream(Encoding.UTF8.GetBytes(answers));
+        var context = new ToolContext(keyboard, screen, error) { IsTerminal = true, IsInputTerminal = true };
+        Assert.Equal(exitCode, await ToolRunner.RunAsync(new RevertTool(), ArgumentsOf(site, flags), context, bound.Token));
+        return Encoding.UTF8.GetString(screen.ToArray());
+    }
+
     /// <summary>Returns once the broker has made the restore point that follows its start.</summary>
     private static async Task RestartAsync(LostCluster site)
     {
@@ -94,12 +176,13 @@ public sealed class RevertTests
     }
 
     /// <summary>Each record fills a segment, so that compaction can reach it.</summary>
-    private static async Task WriteAsync(KafkaProducer<string, string> producer, string value) =>
-        await producer.SendAsync(new ProducerRecord<string, string>(Prices.Topic, Prices.Partition, null, "a", value.PadRight(700)));
+    private static async Task WriteAsync(KafkaProducer<string, string> producer, string value, long? timestamp = null) =>
+        await producer.SendAsync(new ProducerRecord<string, string>(Prices.Topic, Prices.Partition, timestamp, "a", value.PadRight(700)));
 
     private static Task<List<string>> ValuesAsync(LostCluster site) => site.ReadAsync(Prices, static record => record.Value.TrimEnd());
 
-    private static Task<ToolResult> RevertAsync(LostCluster site, string flags) => OurTool.RunAsync(
-        "revert",
-        ["prices", "--config", site.WriteConfiguration(1), .. OurTool.Words($"--bootstrap-server {site.Kafka.BootstrapServers} {flags}")]);
+    private static Task<ToolResult> RevertAsync(LostCluster site, string flags) => OurTool.RunAsync("revert", ArgumentsOf(site, flags));
+
+    private static string[] ArgumentsOf(LostCluster site, string flags) =>
+        ["prices", "--config", site.WriteConfiguration(1), .. OurTool.Words($"--bootstrap-server {site.Kafka.BootstrapServers} {flags}")];
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Broker.History;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Partitions;
@@ -16,6 +17,8 @@ internal sealed class HostedTopic(string name, Guid id, Partition?[] partitions,
     public bool IsEmpty => offline.IsEmpty && !Hosted.Any();
 
     public IEnumerable<Partition> Hosted => partitions.OfType<Partition>();
+
+    public IEnumerable<AppendTimes> AppendTimes => Hosted.Select(static partition => partition.AppendTimes).OfType<AppendTimes>();
 
     /// <summary>The indexes of the partitions whose log was not opened.</summary>
     public IReadOnlyCollection<int> Unopened => offline;

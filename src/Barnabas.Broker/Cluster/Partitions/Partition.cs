@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Fetching;
+using Barnabas.Broker.History;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Copying;
@@ -27,6 +28,7 @@ public sealed partial class Partition
     private readonly PartitionWatchers _consumers = new();
     private readonly PartitionWatchers _followers = new();
     private volatile PartitionLog _log;
+    private AppendTimes? _appendTimes;
     private int _replicas;
 
     internal Partition(TopicPartition id, Guid topicId, PartitionLog log, long highWatermark, ReplicationContext context)
@@ -104,6 +106,9 @@ public sealed partial class Partition
 
     /// <summary>Null unless produced records must name a registered schema. Set by the metadata publisher only.</summary>
     internal SchemaRules? SchemaRules { get; set; }
+
+    /// <summary>For <c>barnabas revert</c>, so only a compacted topic with a remote store has them, once it has been written to.</summary>
+    internal AppendTimes? AppendTimes => _appendTimes;
 
     /// <summary>Leads the partition, or applies a change of its replicas. Called by the metadata publisher only.</summary>
     internal void Lead(PartitionRegistration partition) => LeadAmong(partition, partition.Replicas.Length);
@@ -430,7 +435,12 @@ public sealed partial class Partition
         }
         while (IsReplaced(log, result));
 
-        result = await ConcludeAsync(result, []).ConfigureAwait(false);
+        // A writer sends an empty request to see that its copy has ended, so that refusal is no event.
+        if (envelope.Length > CopyEnvelope.Size || result.ErrorCode != ErrorCode.PolicyViolation)
+        {
+            result = await ConcludeAsync(result, []).ConfigureAwait(false);
+        }
+
         return result with { BaseOffset = result.LastOffset + 1 };
     }
 
@@ -441,8 +451,21 @@ public sealed partial class Partition
     private void StartFlush(AppendResult appended) =>
         _context.Tasks.Start("flushing a coordinator's records", () => ConcludeFlushedAsync(appended));
 
-    private ValueTask<AppendResult> ConcludeAsync(in AppendResult appended, ReadOnlySpan<byte> batches) =>
-        appended.IsFlushDue ? new(ConcludeFlushedAsync(appended)) : new(Conclude(appended, batches));
+    private ValueTask<AppendResult> ConcludeAsync(in AppendResult appended, ReadOnlySpan<byte> batches)
+    {
+        if (Tier is not null && appended is { ErrorCode: ErrorCode.None, IsDuplicate: false, SizeInBytes: > 0 }
+            && (_appendTimes is not null || Log.Config.IsCompacted))
+        {
+            if (_appendTimes is null)
+            {
+                Interlocked.CompareExchange(ref _appendTimes, new AppendTimes(Id.Partition), null);
+            }
+
+            _appendTimes.Add(appended, batches, _context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+
+        return appended.IsFlushDue ? new(ConcludeFlushedAsync(appended)) : new(Conclude(appended, batches));
+    }
 
     /// <summary>The followers copy and flush the records meanwhile. The high watermark still waits for this flush.</summary>
     private async Task<AppendResult> ConcludeFlushedAsync(AppendResult appended)

@@ -47,6 +47,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
 
         var (source, logs, withdrawn) = (metadata.Source, storage.Logs, storage.Withdrawn);
         Partitions.IsElsewhere = (topic, id, index) => (topic is null ? source.Image.Topics.Find(id) : source.Image.Topics.Find(topic))?.Partition(index) is not null;
+        node.History.Appends = topic => Partitions.FindTopic(topic, Guid.Empty)?.AppendTimes ?? [];
         Traffic = new(node.Instruments, Partitions);
         _metrics = new(node.Id, Partitions, metadata.Image);
         Throttles = new(node.Current, node.Time);

@@ -43,8 +43,17 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes the memory budget for one owner or, if the name is empty, for all.</summary>
     public Func<string, Task<List<(string Text, string? Topic)>>>? MemoryStatus { get; set; }
 
+    /// <summary>Finds what the replicas of a topic remember of their appends. Set before the node starts.</summary>
+    public Func<string, IEnumerable<AppendTimes>>? Appends { get; set; }
+
     public List<HistoryEvent> Find(HistoryQuery query) =>
-        query.Kind is HistoryKind.Queues or HistoryKind.Memory or HistoryKind.Changes ? [] : Of(query.Kind).Find(query.Name, query.Partition);
+        query.Kind is HistoryKind.Queues or HistoryKind.Memory or HistoryKind.Changes or HistoryKind.Appends
+            ? []
+            : Of(query.Kind).Find(query.Name, query.Partition);
+
+    public List<AppendSpan> FindAppends(HistoryQuery query) => query.Kind == HistoryKind.Appends && Appends is { } appends
+        ? [.. appends(query.Name).SelectMany(times => times.Around(query.TimeMs))]
+        : [];
 
     /// <summary>The share partitions on this broker that a query concerns.</summary>
     public IEnumerable<QueueStatus> FindQueues(HistoryQuery query)

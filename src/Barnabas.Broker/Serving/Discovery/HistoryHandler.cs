@@ -43,6 +43,7 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
         HistoryKind.Memory when !context.May(Right.DescribeCluster) => ErrorCode.ClusterAuthorizationFailed,
         HistoryKind.Balancer when !context.May(Right.DescribeCluster) => ErrorCode.ClusterAuthorizationFailed,
         HistoryKind.Topic when !context.May(Right.DescribeTopic, query.Name) => ErrorCode.TopicAuthorizationFailed,
+        HistoryKind.Appends when !context.May(Right.ReadTopic, query.Name) => ErrorCode.TopicAuthorizationFailed,
         HistoryKind.Group when !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,
         HistoryKind.Queues when query.Name.Length > 0 && !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,
         HistoryKind.Transaction when !context.May(Right.DescribeTransactionalId, query.Name) => ErrorCode.TransactionalIdAuthorizationFailed,
@@ -82,7 +83,9 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
     private async Task<IResponse?> AnswerAsync(RequestContext context, HistoryQuery query)
     {
         // A topic may have tens of thousands of events, so they are sorted off the network thread.
-        var (events, queues) = await context.Offload(() => (Newest(history.Find(query)), MostUrgent(history.FindQueues(query)))).ConfigureAwait(false);
+        var (events, queues, appends) = await context
+            .Offload(() => (Newest(history.Find(query)), MostUrgent(history.FindQueues(query)), history.FindAppends(query)))
+            .ConfigureAwait(false);
         var pending = history.FindPendingAsync(query);
         var changes = history.Changes.Find(query);
         List<int> unknown = [];
@@ -93,6 +96,7 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
             {
                 events.AddRange(report.Events);
                 queues.AddRange(report.Queues);
+                appends.AddRange(report.Appends);
                 changes.AddRange(recent?.Changes ?? []);
             }
             else
@@ -119,7 +123,7 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
             queues = await context.Offload(() => MostUrgent(Visible(context, queues))).ConfigureAwait(false);
         }
 
-        var response = new HistoryReport(ErrorCode.None, events, unknown) { Queues = queues }.ToResponse();
+        var response = new HistoryReport(ErrorCode.None, events, unknown) { Queues = queues, Appends = appends }.ToResponse();
         if (query.IsLocal && changes.Count > 0)
         {
             // Not among the events, which a broker of an earlier release would pass on without checking these permissions.
