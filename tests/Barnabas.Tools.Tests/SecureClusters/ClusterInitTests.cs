@@ -1,4 +1,6 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Cli.SecureClusters;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.SecureClusters;
@@ -68,6 +70,20 @@ public sealed class ClusterInitTests : IDisposable
             Assert.Equal(node < 4, configuration.IsController);
             Assert.Empty(configuration.UnknownKeys);
         }
+    }
+
+    [Fact]
+    public async Task The_settings_of_the_page_on_single_sign_on_keep_the_administrators_mechanism()
+    {
+        (await RunAsync("init --hosts a,b,c")).Succeeded();
+        string page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "security", "single-sign-on.md"));
+        string file = Path.Combine(Root, "node-1", "server.properties");
+        await File.AppendAllTextAsync(file, page.Split("```properties")[1].Split("```")[0]);
+
+        var configuration = BrokerConfiguration.Load(file);
+
+        Assert.Equal([ClusterPlan.Mechanism, "OAUTHBEARER"], configuration.Get(SaslConfigs.SaslEnabledMechanisms));
+        Assert.Empty(configuration.UnknownKeys);
     }
 
     private string[] Contents() =>
