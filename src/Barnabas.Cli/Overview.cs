@@ -21,29 +21,58 @@ internal static class Overview
           schemas     register, compare and list schemas
 
         Running a cluster
-          cluster, balance, drain, can-stop, restore, revert, configs, features,
-          storage, log-dirs, reassign-partitions, leader-election, metadata-quorum,
-          mirror, kubernetes, zookeeper
+          cluster              check its health, set one up, or run one here
+          balance              spread replicas and leaders over brokers and disks
+          drain                move all replicas off a broker or a disk
+          can-stop             check whether a node can stop without harm
+          restore              bring back a topic or a cluster from the backup
+          revert               return a compacted topic's keys to earlier values
+          configs              show and change settings, quotas and SCRAM users
+          features             show and change feature levels
+          storage              format a node's log directories
+          log-dirs             show the replicas on each disk, and their sizes
+          reassign-partitions  move chosen replicas to other brokers or disks
+          leader-election      elect preferred leaders, or force an election
+          metadata-quorum      show the controllers' quorum, and change its voters
+          mirror               copy topics and groups from another cluster
+          kubernetes           run the Helm chart's hooks in its pods
+          zookeeper            run a ZooKeeper server, or a shell for one
 
         Security
-          acls, delegation-tokens
+          acls               list, add and remove ACLs
+          delegation-tokens  manage the tokens with which jobs log in
 
         More about records and groups
-          redrive, get-offsets, delete-records, transactions, consumer-groups,
-          share-groups, streams-groups, streams-application-reset, console-producer,
-          console-consumer, console-share-consumer
+          redrive                    put dead letters back for another try
+          get-offsets                show start and end offsets, or those at a time
+          delete-records             delete the records before an offset
+          transactions               show transactions, and abort hanging ones
+          consumer-groups            manage consumer groups, with Kafka's flags
+          share-groups               manage share groups, with Kafka's flags
+          streams-groups             manage Streams groups, with Kafka's flags
+          streams-application-reset  make a Kafka Streams application start over
+          console-producer           send lines, with Kafka's flags
+          console-consumer           print records, with Kafka's flags
+          console-share-consumer     print records as a member of a share group
 
         Looking inside
-          dump-log, metadata-shell, broker-api-versions, client-metrics,
-          replica-verification
+          dump-log              show and check segments, indexes and snapshots
+          metadata-shell        browse a snapshot of the metadata
+          broker-api-versions   show the API versions that brokers support
+          client-metrics        choose which metrics clients push to the brokers
+          replica-verification  check that replicas have the same records
 
         Measuring and testing
-          producer-perf-test, consumer-perf-test, share-consumer-perf-test,
-          e2e-latency, verifiable-producer, verifiable-consumer,
-          verifiable-share-consumer
+          producer-perf-test         measure how fast records are sent
+          consumer-perf-test         measure how fast records are read
+          share-consumer-perf-test   measure how fast a share group reads
+          e2e-latency                measure the time from sending to reading
+          verifiable-producer        send numbers, and report each result as JSON
+          verifiable-consumer        read in a group, and report each event as JSON
+          verifiable-share-consumer  the same in a share group
 
         Your shell
-          completion
+          completion  print a script that completes commands, flags and names
 
         The daily commands use --bootstrap-server or --profile, or else
         BARNABAS_BOOTSTRAP_SERVER or BARNABAS_PROFILE, the current profile, or

@@ -26,10 +26,10 @@ public sealed class CatalogTests
     }
 
     [Fact]
-    public void The_overview_has_every_command_and_fits_a_terminal()
+    public void The_overview_has_a_line_for_every_command_and_fits_a_terminal()
     {
         var commands = CommandCatalog.Root(new(Stream.Null, Stream.Null, TextWriter.Null)).Subcommands;
-        Assert.Empty(commands.Where(static one => !one.Hidden).Select(static one => one.Name).Except(Overview.Text.Split(' ', ',', '\r', '\n')));
+        Assert.All(commands.Where(static one => !one.Hidden), static one => Assert.Matches($@"(?m)^  {one.Name}  +\w", Overview.Text));
         Assert.DoesNotContain(Overview.Text.Split('\n'), static line => line.Length > 80);
     }
 
