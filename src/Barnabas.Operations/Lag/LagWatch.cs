@@ -1,6 +1,7 @@
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Operations.Records;
 using Barnabas.Protocol.Errors;
@@ -30,6 +31,7 @@ internal sealed class LagWatch(AdminClient admin, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly Dictionary<(TopicPartition, long), UnreadRecord?> _records = [];
     private readonly Dictionary<TopicPartition, KafkaException> _refusals = [];
+    private readonly HashSet<string> _readable = [];
     private readonly Dictionary<(string Group, TopicPartition), Sighting> _sightings = [];
     private long _clearedAt = time.GetTimestamp();
 
@@ -122,7 +124,8 @@ internal sealed class LagWatch(AdminClient admin, TimeProvider time)
     private async Task<Dictionary<TopicPartition, KafkaException>> SearchAsync(
         Dictionary<TopicPartition, UnreadSearch> searches, CancellationToken cancellation)
     {
-        var reader = new BatchReader(admin.Cluster, Timeout, time, cancellation);
+        var denied = await FindDeniedAsync(searches.Keys.Select(static id => id.Topic), cancellation).ConfigureAwait(false);
+        var reader = new BatchReader(admin.Cluster, Timeout, time, cancellation) { MayRead = topic => !denied.Contains(topic) };
         Dictionary<TopicPartition, KafkaException> errors = [];
         long began = time.GetTimestamp();
         for (int round = 0; round < MaxRounds && time.GetElapsedTime(began) < Timeout; round++)
@@ -148,6 +151,31 @@ internal sealed class LagWatch(AdminClient admin, TimeProvider time)
         }
 
         return errors;
+    }
+
+    /// <summary>A topic that cannot be described is not among them, so that its fetch reports the reason.</summary>
+    private async Task<HashSet<string>> FindDeniedAsync(IEnumerable<string> topics, CancellationToken cancellation)
+    {
+        string[] unknown;
+        lock (_gate)
+        {
+            unknown = [.. topics.Except(_readable)];
+        }
+
+        if (unknown is [])
+        {
+            return [];
+        }
+
+        var options = new DescribeTopicsOptions { IncludeAuthorizedOperations = true, Timeout = Timeout };
+        var described = await admin.DescribeTopicsAsync(unknown, options, cancellation).ConfigureAwait(false);
+        HashSet<string> denied = [.. unknown.Where(topic => described[topic] is { IsSuccess: true } one && one.Value.Denies(AclOperation.Read))];
+        lock (_gate)
+        {
+            _readable.UnionWith(unknown.Except(denied));
+        }
+
+        return denied;
     }
 
     private bool TryLearn(Dictionary<TopicPartition, UnreadSearch> searches, GroupPlace place, out UnreadRecord? record)
@@ -196,6 +224,7 @@ internal sealed class LagWatch(AdminClient admin, TimeProvider time)
         _clearedAt = time.GetTimestamp();
         _records.Clear();
         _refusals.Clear();
+        _readable.Clear();
         foreach (var (key, _) in _sightings.Where(seen => time.GetElapsedTime(seen.Value.LastSeen) > 2 * Lifetime).ToList())
         {
             _sightings.Remove(key);

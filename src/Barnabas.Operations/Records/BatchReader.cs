@@ -22,6 +22,9 @@ internal sealed class BatchReader(ClusterClient cluster, TimeSpan timeout, TimeP
 
     private readonly StatusCalls _calls = new(cluster, timeout, time, cancellation);
 
+    /// <summary>The partitions of other topics fail without a request.</summary>
+    public Func<string, bool> MayRead { get; init; } = static _ => true;
+
     /// <summary>Returns the error of each partition that could not be read.</summary>
     /// <param name="places">At most one for each partition.</param>
     /// <param name="maxBytes">For each leader's response, whose first batch may be larger.</param>
@@ -29,9 +32,12 @@ internal sealed class BatchReader(ClusterClient cluster, TimeSpan timeout, TimeP
     public async Task<Dictionary<TopicPartition, KafkaException>> ReadAsync(
         IEnumerable<Place> places, int maxBytes, Action<Place, FetchResponse.PartitionData> take)
     {
-        Dictionary<TopicPartition, KafkaException> errors = [];
+        var byRight = places.ToLookup(place => MayRead(place.Partition.Topic));
+        var errors = byRight[false].ToDictionary(
+            static place => place.Partition,
+            static place => ErrorOf($"The records of {place.Partition.Topic}", ErrorCode.TopicAuthorizationFailed));
         var gate = new Lock();
-        await Task.WhenAll(places.GroupBy(static place => (place.Leader, place.IsCommitted)).Select(AskAsync)).ConfigureAwait(false);
+        await Task.WhenAll(byRight[true].GroupBy(static place => (place.Leader, place.IsCommitted)).Select(AskAsync)).ConfigureAwait(false);
         return errors;
 
         async Task AskAsync(IGrouping<(int Leader, bool IsCommitted), Place> led)

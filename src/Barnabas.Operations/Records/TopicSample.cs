@@ -55,7 +55,7 @@ internal sealed class TopicSample(int partitionCount)
                 .Select(id => new TopicHistory.Log(id, topic.Leaders[id], bounds[0][id].Value.Offset, bounds[1][id].Value.Offset))
                 .Where(static log => log.Start < log.End),
         ];
-        var reader = new BatchReader(admin.Cluster, topic.Timeout, time, cancellation);
+        var reader = new BatchReader(admin.Cluster, topic.Timeout, time, cancellation) { MayRead = _ => topic.MayRead };
         sample.History = new TopicHistory(reader, logs, topic, time) { HasGaps = error is not null };
         await SampleAsync(SampleSize).ConfigureAwait(false);
         bool lacksParts = sample._values.Count == 0 || (topic.NeedsKeys && (sample._keys.Count == 0 || sample.LacksHash()));
@@ -144,5 +144,7 @@ internal sealed class TopicSample(int partitionCount)
     {
         /// <summary>Whether only one key will be searched for, which saves a server the memory for all others.</summary>
         public bool IsForOneRecord { get; init; }
+
+        public bool MayRead { get; init; } = true;
     }
 }

@@ -109,7 +109,8 @@ internal sealed class ProduceTool : Tool
             ValueType = run.Get(ValueSchema),
         };
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
-        var topic = await KnownTopic.DescribeAsync(run, admin, choices.Topic).ConfigureAwait(false);
+        var withRights = new DescribeTopicsOptions { IncludeAuthorizedOperations = true };
+        var topic = await KnownTopic.DescribeAsync(run, admin, choices.Topic, withRights).ConfigureAwait(false);
         KnownTopic.PartitionsOf(topic, choices.Partition);
         ProducerOptions options = await OptionsAsync(run).ConfigureAwait(false);
         if (choices.Hashing is null && PartitionerKeys.Any(Connection.PropertiesOf(run.Parsed).ContainsKey))
@@ -118,11 +119,13 @@ internal sealed class ProduceTool : Tool
         }
 
         var sampling = SampleAsync(run, admin, topic, choices, format);
-        var settings = format.IsJson ? await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false) : null;
+        var settings = format.IsJson && !topic.Denies(AclOperation.DescribeConfigs)
+            ? await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false)
+            : null;
         using ToolRegistry? registry = choices.IsRaw
             ? null
             : ToolRegistry.Named(run, Connection, options.SchemaRegistry)
-                ?? await LocalRegistry.FindUsedAsync(run, admin).ConfigureAwait(false);
+                ?? await LocalRegistry.FindUsedAsync(run, admin, isRestricted: topic.Denies(AclOperation.Delete)).ConfigureAwait(false);
         choices = choices with { SchemaIdInHeader = options.SchemaRegistry.SchemaIdInHeader, Sample = await sampling.ConfigureAwait(false) };
         var sent = new SentRecords(topic.Name);
         var import = new RecordImport(choices, registry?.Client, run.Cancellation)
@@ -171,7 +174,10 @@ internal sealed class ProduceTool : Tool
         Invocation run, AdminClient admin, TopicDescription topic, ImportOptions choices, InputFormat format)
     {
         bool needsHash = format.MayHaveKeys && choices is { Hashing: null, Partition: null } && topic.Partitions.Length > 1;
-        var target = new TopicSample.Target(TopicDescriptionCalls.LeadersOf(topic), topic.Partitions.Length, format.MayHaveKeys, SampleTimeout);
+        var target = new TopicSample.Target(TopicDescriptionCalls.LeadersOf(topic), topic.Partitions.Length, format.MayHaveKeys, SampleTimeout)
+        {
+            MayRead = !topic.Denies(AclOperation.Read),
+        };
         return needsHash || !choices.IsRaw
             ? TopicSample.ReadAsync(admin, target, run.Context.Time, run.Cancellation)
             : Task.FromResult(TopicSample.None);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Operations.Topics;
 using Barnabas.Schemas.Remote;
 using Barnabas.Tools.Running;
@@ -14,10 +15,14 @@ internal static class LocalRegistry
     private const int AutomaticPort = 9080;
 
     /// <summary>Spares the HTTP calls if nobody has registered a schema.</summary>
-    public static async Task<ToolRegistry?> FindUsedAsync(Invocation run, IAdminClient admin)
+    public static async Task<ToolRegistry?> FindUsedAsync(Invocation run, IAdminClient admin, bool isRestricted = false)
     {
-        var topics = await admin.DescribeTopicsAsync([InternalTopic.Schemas], null, run.Cancellation).ConfigureAwait(false);
-        if (!topics.AllSucceeded)
+        // To name a topic without the right to describe it would be logged as a denial. A list leaves such topics out.
+        bool isUsed = isRestricted
+            ? (await admin.ListTopicsAsync(new ListTopicsOptions { ListInternal = true }, run.Cancellation).ConfigureAwait(false))
+                .Any(static topic => topic.Name == InternalTopic.Schemas)
+            : (await admin.DescribeTopicsAsync([InternalTopic.Schemas], null, run.Cancellation).ConfigureAwait(false)).AllSucceeded;
+        if (!isUsed)
         {
             return null;
         }

@@ -16,9 +16,10 @@ namespace Barnabas.Tools.Topics;
 internal static class KnownTopic
 {
     /// <exception cref="ToolException">It does not exist.</exception>
-    public static async Task<TopicDescription> DescribeAsync(Invocation run, IAdminClient admin, string name)
+    public static async Task<TopicDescription> DescribeAsync(
+        Invocation run, IAdminClient admin, string name, DescribeTopicsOptions? options = null)
     {
-        var outcome = (await admin.DescribeTopicsAsync([name], null, run.Cancellation).ConfigureAwait(false))[name];
+        var outcome = (await admin.DescribeTopicsAsync([name], options, run.Cancellation).ConfigureAwait(false))[name];
         if (outcome.Error?.Code is not (ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidTopicException))
         {
             return outcome.EnsureSuccess();
