@@ -24,7 +24,7 @@ internal static class ChangingApis
     {
         ApiKey.CreateTopics => static (_, request, response) =>
             TopicChanges.Of((CreateTopicsRequest)request, (CreateTopicsResponse)response),
-        ApiKey.DeleteTopics => static (_, _, response) => TopicChanges.Of((DeleteTopicsResponse)response),
+        ApiKey.DeleteTopics => static (context, _, response) => TopicChanges.Of((DeleteTopicsResponse)response, context.Before!),
         ApiKey.CreatePartitions => static (context, request, response) =>
             TopicChanges.Of((CreatePartitionsRequest)request, (CreatePartitionsResponse)response, context.Before!),
         ApiKey.DeleteRecords => static (_, request, response) =>

@@ -1,9 +1,11 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.History;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Security;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using static Barnabas.Broker.Changes.Change;
@@ -54,7 +56,10 @@ internal static class SettingChanges
                     ConfigOperation.Subtract => $"subtracted {Pair(type, config.Name, config.Value)}",
                     _ => $"set {Pair(type, config.Name, config.Value)}",
                 };
-                yield return OfKey(new ConfigResource(type, resource.ResourceName), result.ErrorCode, action, config.Name, before);
+                var owner = new ConfigResource(type, resource.ResourceName);
+                yield return RestoreStep(owner, config.Name, (ConfigOperation)config.ConfigOperation, config.Value, before) is { } step
+                    ? Of(owner, result.ErrorCode, $"{step} of {Owner(type, owner.Name)}")
+                    : OfKey(owner, result.ErrorCode, action, config.Name, before);
             }
         }
     }
@@ -89,6 +94,16 @@ internal static class SettingChanges
         ConfigResourceType.Group => new Change(outcome, text).Needs(Right.DescribeGroupConfigs, owner.Name),
         _ => new Change(outcome, text).Needs(Right.DescribeClusterConfigs, Acl.ClusterName),
     };
+
+    /// <summary>Null unless the change is that of the setting with which a restore holds a topic.</summary>
+    private static string? RestoreStep(ConfigResource owner, string key, ConfigOperation operation, string? value, MetadataImage before) =>
+        operation switch
+        {
+            _ when owner.Type != ConfigResourceType.Topic || key != MirrorSetting.Key => null,
+            ConfigOperation.Set when TopicEvents.RestoreOf(value) is not null => "started a restore",
+            ConfigOperation.Delete when TopicEvents.RestoreOf(before, owner.Name) is not null => "ended the restore",
+            _ => null,
+        };
 
     /// <summary>The metadata has no log levels, so their old values are unknown.</summary>
     private static Change OfKey(ConfigResource owner, ErrorCode outcome, string action, string key, MetadataImage before)

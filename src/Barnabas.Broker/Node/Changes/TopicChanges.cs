@@ -1,5 +1,7 @@
+using Barnabas.Broker.History;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using static Barnabas.Broker.Changes.Change;
@@ -9,6 +11,9 @@ namespace Barnabas.Broker.Changes;
 /// <summary>Describes changes of topics and their records. Stateless.</summary>
 internal static class TopicChanges
 {
+    /// <summary>The log is an audit trail, so it still names each deletion and creation.</summary>
+    private const string AsRestore = " during its restore";
+
     public static IEnumerable<Change> Of(CreateTopicsRequest request, CreateTopicsResponse response)
     {
         var outcomes = new Outcomes<string>(response.Topics.Select(static topic => (topic.Name, topic.ErrorCode)));
@@ -17,17 +22,20 @@ internal static class TopicChanges
             string size = topic.Assignments is [var first, ..]
                 ? Size(topic.Assignments.Count, first.BrokerIds.Count)
                 : Size(topic.NumPartitions, topic.ReplicationFactor);
-            var settings = topic.Configs.Select(
+            var restore = topic.Configs.Find(static config => config.Name == MirrorSetting.Key && TopicEvents.RestoreOf(config.Value) is not null);
+            string action = $"created topic {Quote(topic.Name)}{(restore is null ? "" : AsRestore)}";
+            var settings = topic.Configs.Where(config => config != restore).Select(
                 static config => $", {SettingChanges.Pair(ConfigResourceType.Topic, config.Name, config.Value)}");
-            yield return new Change(outcomes[topic.Name], $"created topic {Quote(topic.Name)}: {size}{string.Concat(settings)}")
+            yield return new Change(outcomes[topic.Name], $"{action}: {size}{string.Concat(settings)}")
                 .Needs(topic.Configs.Count == 0 ? Right.DescribeTopic : Right.DescribeTopicConfigs, topic.Name);
         }
     }
 
-    public static IEnumerable<Change> Of(DeleteTopicsResponse response) =>
+    public static IEnumerable<Change> Of(DeleteTopicsResponse response, MetadataImage before) =>
         from topic in response.Responses
         let name = topic.Name ?? KafkaUuid.ToText(topic.TopicId)
-        select new Change(topic.ErrorCode, $"deleted topic {Quote(name)}").Needs(Right.DescribeTopic, name);
+        let occasion = TopicEvents.RestoreOf(before, name) is null ? "" : AsRestore
+        select new Change(topic.ErrorCode, $"deleted topic {Quote(name)}{occasion}").Needs(Right.DescribeTopic, name);
 
     public static IEnumerable<Change> Of(
         CreatePartitionsRequest request, CreatePartitionsResponse response, MetadataImage before)

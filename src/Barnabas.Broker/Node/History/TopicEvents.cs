@@ -1,4 +1,5 @@
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.History;
 
 namespace Barnabas.Broker.History;
@@ -30,6 +31,14 @@ internal static class TopicEvents
     public static HistoryEvent WithoutKeys(HistoryEvent happened) =>
         happened.Text.StartsWith(Reconfigured, StringComparison.Ordinal) ? happened with { Text = Reconfigured } : happened;
 
+    /// <summary>Null unless a restore from the backup holds the topic.</summary>
+    public static MirrorSetting? RestoreOf(MetadataImage image, string topic) =>
+        RestoreOf(image.Configurations.Of(new ConfigResource(ConfigResourceType.Topic, topic)).GetValueOrDefault(MirrorSetting.Key));
+
+    /// <summary>Null unless this value of <see cref="MirrorSetting.Key"/> is that of a restore.</summary>
+    public static MirrorSetting? RestoreOf(string? value) =>
+        MirrorSetting.Parse(value) is { SourceCluster: MirrorSetting.Backup } restore ? restore : null;
+
     public static bool IsUncleanElection(PartitionRegistration old, PartitionRegistration now) =>
         now is { Leader: not PartitionRegistration.NoLeader, LeaderRecoveryState: PartitionRegistration.Recovering }
         && !old.Isr.Contains(now.Leader) && !old.EligibleLeaderReplicas.Contains(now.Leader);
@@ -39,7 +48,12 @@ internal static class TopicEvents
         var (before, after) = (change.Delta.Image, change.Image);
         foreach (var topic in change.Delta.Topics?.DeletedTopics.Values ?? [])
         {
-            yield return (topic.Name, -1, "the topic was deleted");
+            yield return (topic.Name, -1, RestoreOf(before, topic.Name) switch
+            {
+                null => "the topic was deleted",
+                { IsOriginal: true } => "the topic made way for its restored copy",
+                _ => "the incomplete copy of a restore was discarded",
+            });
         }
 
         foreach (var topic in change.Delta.Topics?.ChangedTopics.Values ?? [])
@@ -47,7 +61,13 @@ internal static class TopicEvents
             int count = after.Topics.Find(topic.Id)?.Partitions.Length ?? 0;
             if (topic.Image?.Partitions.Length != count)
             {
-                yield return (topic.Name, -1, $"the topic {(topic.Image is null ? "was created with" : "grew to")} {count} {(count == 1 ? "partition" : "partitions")}");
+                string what = (topic.Image, RestoreOf(after, topic.Name)) switch
+                {
+                    (null, null) => "the topic was created with",
+                    (null, _) => "a restore from the backup began to fill the topic's",
+                    _ => "the topic grew to",
+                };
+                yield return (topic.Name, -1, $"{what} {count} {(count == 1 ? "partition" : "partitions")}");
             }
 
             foreach (var (index, now) in topic.PartitionChanges)
@@ -65,6 +85,12 @@ internal static class TopicEvents
             {
                 // Values are left out, because a broker of an earlier release passes the text on without asking for DESCRIBE_CONFIGS.
                 var (old, now) = (before.Configurations.Of(resource), after.Configurations.Of(resource));
+                if (RestoreStep(RestoreOf(before, resource.Name), RestoreOf(after, resource.Name)) is { } step)
+                {
+                    yield return (resource.Name, -1, step);
+                    continue;
+                }
+
                 string[] changes =
                 [
                     .. now.Where(pair => old.GetValueOrDefault(pair.Key) != pair.Value).Select(static pair => $"{pair.Key} was set"),
@@ -74,6 +100,14 @@ internal static class TopicEvents
             }
         }
     }
+
+    private static string? RestoreStep(MirrorSetting? old, MirrorSetting? now) => (old, now) switch
+    {
+        _ when old == now => null,
+        (null, _) => "a restore began, so the topic refuses producers",
+        (_, null) => "the restore ended",
+        _ => "another command took over the restore",
+    };
 
     private static IEnumerable<string> Describe(PartitionRegistration old, PartitionRegistration now, ClusterImage cluster)
     {
