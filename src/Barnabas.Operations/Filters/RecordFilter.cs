@@ -19,9 +19,8 @@ internal sealed class RecordFilter
     private readonly Condition? _root;
 
     /// <param name="text">The conditions; may be empty.</param>
-    /// <param name="key">Adds the condition <c>key="…"</c>, for a key with any characters.</param>
     /// <exception cref="OperationException">The filter is not understood. The message says where and why.</exception>
-    public RecordFilter(string text, string? key = null)
+    public RecordFilter(string text)
     {
         _text = text;
         _tokens = new(text.Length > MaxText ? throw TooLarge() : FilterLexer.Read(text));
@@ -37,10 +36,19 @@ internal sealed class RecordFilter
         }
 
         ReadsOnlyKeys = _root is null;
-        if (key is not null)
-        {
-            _root = _root is null ? HasKey(key) : Condition.All([HasKey(key), _root]);
-        }
+    }
+
+    /// <summary>Joins several filters by AND. Each is read alone, so an OR or a quote never reaches into the next.</summary>
+    /// <param name="texts">The filters.</param>
+    /// <param name="key">Adds the condition <c>key="…"</c>, for a key with any characters.</param>
+    /// <exception cref="OperationException">A filter is not understood.</exception>
+    public RecordFilter(IEnumerable<string> texts, string? key)
+        : this("")
+    {
+        Condition[] filters = [.. texts.Select(static text => new RecordFilter(text)._root).OfType<Condition>()];
+        Condition[] all = key is null ? filters : [HasKey(key), .. filters];
+        ReadsOnlyKeys = filters is [];
+        _root = all is [] ? null : Condition.All(all);
     }
 
     public bool ReadsOnlyKeys { get; }

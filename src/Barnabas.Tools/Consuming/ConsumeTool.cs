@@ -70,8 +70,10 @@ internal sealed class ConsumeTool : Tool
 
     private Option<string?> Key { get; } = Flags.Text("--key", "text", "Only records with exactly this key, also after decoding.").Or("-k");
 
-    private Option<string?> Filter { get; } = Flags.Text(
-        "--filter", "conditions", "Only records that match, as in the console: any text, key=alice, header.source=web or .total>100.");
+    private Option<string[]> Filter { get; } = Flags.Texts(
+        "--filter",
+        "conditions",
+        "Only records that match, as in the console: any text, key=alice, header.source=web or .total>100. If repeated, all must match.");
 
     private Option<bool> Latest { get; } = Flags.Switch("--latest", "Prints only the current value of each key, without deleted keys, and ends.");
 
@@ -100,7 +102,7 @@ internal sealed class ConsumeTool : Tool
     internal override async Task<int> RunAsync(Invocation run)
     {
         Check(run);
-        RecordFilter? filter = run.Has(Filter) || run.Has(Key) ? new RecordFilter(run.Get(Filter) ?? "", run.Get(Key)) : null;
+        RecordFilter? filter = run.Has(Filter) || run.Has(Key) ? new RecordFilter(run.All(Filter), run.Get(Key)) : null;
         long? since = run.Get(Since) is { } first and not "start" ? TimeArguments.Past(Since.Name, first, run.Context.NowMs) : null;
 
         // A search for now would stop at the first record of a producer whose clock is ahead.

@@ -23,6 +23,8 @@ public sealed class FilterTests : Workstation
         Assert.Equal("1, 2", await OffsetsAsync("--filter .total>100"));
         Assert.Equal("2", await OffsetsAsync("--filter .total>100 --key a"));
         Assert.Equal("2", await OffsetsAsync("--filter .total>100 --last 1"));
+        Assert.Equal("2", await OffsetsAsync("--filter key=a||key=c --filter .total>100"));
+        Assert.Equal(["plain"], await LinesAsync("consume --filter key=c --filter plain orders --until end"));
         Assert.Contains("The first is offset 3 of orders-0", await NotesAsync("consume orders --until end --filter .total>100"));
         Assert.Contains("to compare a field, write .name=Ann", await NotesAsync("consume orders --until end --filter name=Ann"));
         Assert.Contains("not understood at character 3", await ErrorAsync("consume orders --filter .a<>b"));
