@@ -78,11 +78,13 @@ internal static class LagEvents
         var places = positions.Select(one => GroupPlace.Of(name, one.Key, leaders.GetValueOrDefault(one.Key, -1), one.Value, hasStopped));
         LagAges ages = await findAges([.. places.OfType<GroupPlace>()]).ConfigureAwait(false);
         int coordinator = group.Coordinator.Id;
+        GroupState state = group.State;
         List<HistoryEvent> events =
         [
             .. from position in positions
                where position.Value is not { Lag: 0, Reasons: LagReasons.None }
-               select EventOf(nowMs, coordinator, position.Key, Sentence(position.Key, position.Value, ages.Find(name, position.Key))),
+               let text = Sentence(position.Key, position.Value, ages.Find(name, position.Key), state)
+               select EventOf(nowMs, coordinator, position.Key, text),
         ];
         return (events, ages.Gap);
     }
@@ -100,15 +102,16 @@ internal static class LagEvents
         return [.. held.Select(log => EventOf(nowMs, leaders[log.Key], log.Key, log.Value.Hold!))];
     }
 
-    private static string Sentence(TopicPartition partition, GroupPosition position, UnreadRecord? oldest)
+    private static string Sentence(TopicPartition partition, GroupPosition position, UnreadRecord? oldest, GroupState state)
     {
         string lag = position.Lag is { } known ? $"{known}" : "unknown";
         string owner = position.Owner is { } client ? $"client {HistoryText.Printable(client)}" : "no member";
         string facts = $"the lag is {lag}, and {owner} has the partition";
         facts += position.Explanation is { } reasons ? $"; {reasons}" : "";
         facts += oldest is null ? "" : $"; the oldest unread record is {oldest.Age} old";
+        string standstill = state == GroupState.Empty ? "stopped" : "stuck";
         return oldest is { IsStuck: true }
-            ? $"stuck at offset {oldest.Offset}: {facts}. To see that record, run: {LagAges.CommandFor(partition, oldest)}"
+            ? $"{standstill} at offset {oldest.Offset}: {facts}. To see that record, run: {LagAges.CommandFor(partition, oldest)}"
             : facts;
     }
 

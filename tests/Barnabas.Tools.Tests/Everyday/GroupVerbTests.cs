@@ -17,20 +17,34 @@ public sealed class GroupVerbTests : Workstation
     private readonly long _now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
 
     [Fact]
-    public async Task A_stopped_group_shows_the_age_of_its_lag_and_the_record_at_which_it_is_stuck()
+    public async Task A_stopped_group_shows_the_age_of_its_lag_and_the_record_at_which_it_has_stopped()
     {
         await FillAsync(0, 300, 190, 10);
         await LinesAsync("consume orders -g billing -n 1");
 
         Assert.Matches(@"^billing +\w+ +Empty +2 +orders +3h$", (await LinesAsync("groups list"))[1]);
         var described = (await RunAsync("groups describe billing", [])).Succeeded();
-        Assert.Matches(@"orders +0 +1 +3 +2 +- +- +stuck +3h\n", described.Out);
+        Assert.Matches(@"orders +0 +1 +3 +2 +- +- +stopped +3h\n", described.Out);
         Assert.Equal(["190"], await LinesAsync(described.Error.Split("barnabas ")[1].Split('\'')[0]));
-        Assert.Matches("orders-0: stuck at offset 1.*oldest unread record is 3h old.*consume orders -p 0 --offset 1", (await LinesAsync("why group billing"))[0]);
+        Assert.Matches("orders-0: stopped at offset 1.*oldest unread record is 3h old.*consume orders -p 0 --offset 1", (await LinesAsync("why group billing"))[0]);
+        Assert.Contains("\"stuck\"", string.Concat(await LinesAsync("groups describe billing --output json")));
 
         // Such a broker keeps no events, like Apache Kafka.
         Kafka.Replies.On(ApiKey.DescribeCluster, FakeReply.Answer(new DescribeClusterResponse()));
-        Assert.Contains("stuck at offset 1", Assert.Single(await LinesAsync("why group billing")));
+        Assert.Contains("stopped at offset 1", Assert.Single(await LinesAsync("why group billing")));
+    }
+
+    [Fact]
+    public async Task A_group_that_has_never_had_members_is_described_without_waiting()
+    {
+        await FillAsync(0, 300, 190);
+        await CommitAsync("billing", 0, 1);
+
+        var described = (await RunAsync("groups describe billing", [])).Succeeded();
+
+        Assert.Matches(@"orders +0 +1 +2 +1 +- +- +stopped +3h\n", described.Out);
+        Assert.Contains("has never had members", described.Error);
+        Assert.DoesNotContain("Checking for up to", described.Error);
     }
 
     [Fact]
@@ -107,10 +121,10 @@ public sealed class GroupVerbTests : Workstation
 
         await producer.AbortTransactionAsync();
         await Wait.UntilAsync(async () => !(await NotesAsync("consume orders --until end")).Contains("open transaction"));
-        Assert.DoesNotContain("stuck", string.Concat(await LinesAsync("groups describe billing")));
+        Assert.DoesNotContain("stopped", string.Concat(await LinesAsync("groups describe billing")));
 
         await FillAsync(0, 190);
-        Assert.Contains("stuck at offset 5", (await LinesAsync("why group billing"))[0]);
+        Assert.Contains("stopped at offset 5", (await LinesAsync("why group billing"))[0]);
 
         async Task BeginAsync(int age)
         {

@@ -14,7 +14,7 @@ internal sealed class DescribeGroupVerb : Tool
     internal override string Name => "describe";
 
     internal override string Summary =>
-        "Shows a group's offset, lag and the age of its oldest unread record in each partition, and where it is stuck. "
+        "Shows a group's offset, lag and the age of its oldest unread record in each partition, and where it is stuck or stopped. "
         + "For a Kafka Connect cluster, lists the workers.";
 
     internal override string[] Examples => ["billing"];
@@ -39,7 +39,11 @@ internal sealed class DescribeGroupVerb : Tool
             return 0;
         }
 
-        LagAges ages = await new LagWatch(admin, run.Context.Time).WatchAsync([.. group.Places], run.Context.Error.WriteLine, run.Cancellation)
+        // JSON has one word for every standstill, and waits to see one: consumers without membership may be committing.
+        bool isStopped = group.Listing.State == GroupState.Empty && run.Results.Form != OutputForm.Json;
+        GroupPlace[] places = [.. group.Places.Select(place => isStopped ? place with { HasStopped = true } : place)];
+        string standstill = isStopped ? "stopped" : "stuck";
+        LagAges ages = await new LagWatch(admin, run.Context.Time).WatchAsync(places, run.Context.Error.WriteLine, run.Cancellation)
             .ConfigureAwait(false);
         var partitions = new Listing("Partitions", "Topic", "Partition", "Offset", "End", "Lag", "Client", "Host", "Note", GroupProgress.AgeColumn(run))
         {
@@ -50,7 +54,7 @@ internal sealed class DescribeGroupVerb : Tool
         {
             UnreadRecord? oldest = ages.Find(group.Name, row.Partition);
             string? client = row.Owner is { } owner ? LogBoundsLookup.NameOf(owner) : null;
-            string? note = oldest is { IsStuck: true } ? $"stuck{(row.Note is null ? "" : ", ")}{row.Note}" : row.Note;
+            string? note = oldest is { IsStuck: true } ? $"{standstill}{(row.Note is null ? "" : ", ")}{row.Note}" : row.Note;
             partitions.Add(
                 row.Partition.Topic, row.Partition.Partition, row.Offset, row.End, row.Lag, client, row.Owner?.Host, note, GroupProgress.AgeCell(run, oldest));
         }
@@ -88,7 +92,13 @@ internal sealed class DescribeGroupVerb : Tool
             string where = stuck.Length == 1 ? $"{worst.Partition}" : $"{stuck.Length} partitions";
             string command = LagAges.CommandFor(worst.Partition, ages.Find(group.Name, worst.Partition)!);
             run.Out.Flush();
-            run.Report(group.Name, $"is stuck in {where}{(worst.HasStopped ? ", and has no members" : "")}. '{command}' shows the oldest record that waits");
+            string state = (worst.HasStopped, group.Listing.State) switch
+            {
+                (true, _) => $"is stopped in {where}: it has no members",
+                (_, GroupState.Empty) => $"has never had members, so it is stopped in {where}, unless its consumers choose their own partitions",
+                _ => $"is stuck in {where}",
+            };
+            run.Report(group.Name, $"{state}. '{command}' shows the oldest record that waits");
         }
     }
 }
