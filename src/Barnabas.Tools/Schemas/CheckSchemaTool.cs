@@ -24,7 +24,7 @@ internal sealed class CheckSchemaTool(SchemasTool parent) : SchemasSubtool(paren
 
     protected override async Task<int> RunAsync(Invocation run, RegistryClient registry)
     {
-        string subject = run.Require(Subject);
+        string subject = RequireSubject(run);
         string path = run.Has(Number) ? RegistryClient.VersionPath(subject, VersionOf(run, Number)) : $"/subjects/{RegistryClient.Escape(subject)}/versions";
         var (isCompatible, reasons) = await registry.SendAsync("POST", $"/compatibility{path}?verbose=true", _schema.Read(run).ToJson(), Read, run.Cancellation)
             .ConfigureAwait(false);

@@ -26,7 +26,7 @@ internal sealed class DeleteSubjectTool(SchemasTool parent) : SchemasSubtool(par
 
     protected override async Task<int> RunAsync(Invocation run, RegistryClient registry)
     {
-        string subject = run.Require(Subject);
+        string subject = RequireSubject(run);
         string path = run.Has(Number) ? RegistryClient.VersionPath(subject, VersionOf(run, Number)) : $"/subjects/{RegistryClient.Escape(subject)}";
         bool isPermanent = run.Has(Permanent);
         int[] versions = await registry.SendAsync("DELETE", isPermanent ? path + "?permanent=true" : path, null, Read, run.Cancellation).ConfigureAwait(false);

@@ -27,7 +27,7 @@ internal sealed class DiffSchemasTool(SchemasTool parent) : SchemasSubtool(paren
 
     protected override async Task<int> RunAsync(Invocation run, RegistryClient registry)
     {
-        string subject = run.Require(Subject);
+        string subject = RequireSubject(run);
         RemoteVersion newer = await registry.GetVersionAsync(subject, VersionOf(run, To), run.Cancellation).ConfigureAwait(false);
         int from = run.Has(From) ? VersionOf(run, From) : await registry.SendAsync(
             "GET",

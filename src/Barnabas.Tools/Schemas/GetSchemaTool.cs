@@ -25,7 +25,11 @@ internal sealed class GetSchemaTool(SchemasTool parent) : SchemasSubtool(parent)
 
     protected override async Task<int> RunAsync(Invocation run, RegistryClient registry)
     {
-        run.RequireOneOf(Subject, Id);
+        if ((SubjectOf(run) is null) != run.Has(Id))
+        {
+            throw new UsageException($"Exactly one of {Subject.Name}, {Id.Name} is needed.");
+        }
+
         RemoteVersion? version = null;
         SchemaId id;
         SchemaSource source;
@@ -39,7 +43,7 @@ internal sealed class GetSchemaTool(SchemasTool parent) : SchemasSubtool(parent)
         }
         else
         {
-            version = await registry.GetVersionAsync(run.Require(Subject), VersionOf(run, Number), run.Cancellation).ConfigureAwait(false);
+            version = await registry.GetVersionAsync(RequireSubject(run), VersionOf(run, Number), run.Cancellation).ConfigureAwait(false);
             (id, source) = (new(version.Id), version.Source);
         }
 

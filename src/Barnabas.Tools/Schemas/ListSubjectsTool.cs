@@ -23,7 +23,7 @@ internal sealed class ListSubjectsTool(SchemasTool parent) : SchemasSubtool(pare
     {
         string query = run.Has(Deleted) ? "?deleted=true" : "";
         Listing listing;
-        if (run.Get(Subject) is { } subject)
+        if (SubjectOf(run) is { } subject)
         {
             listing = new($"Versions of {subject}", "Version", "Id", "Type");
             string path = $"/subjects/{RegistryClient.Escape(subject)}/versions{query}";

@@ -27,7 +27,7 @@ internal sealed class RegisterSchemaTool(SchemasTool parent) : SchemasSubtool(pa
 
     protected override async Task<int> RunAsync(Invocation run, RegistryClient registry)
     {
-        string subject = run.Require(Subject);
+        string subject = RequireSubject(run);
         SchemaSource source = _schema.Read(run);
         await registry.RegisterAsync(subject, source, run.Has(Normalize), run.Cancellation).ConfigureAwait(false);
         // Older registries respond with the id alone.

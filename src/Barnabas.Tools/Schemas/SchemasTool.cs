@@ -15,8 +15,8 @@ internal sealed class SchemasTool : Tool
     internal override string[] Examples =>
     [
         "list",
-        "register --subject orders-value --file order.avsc",
-        "--url http://localhost:9080 get --subject orders-value",
+        "register orders-value --file order.avsc",
+        "get orders-value --schema-registry http://localhost:9080",
     ];
 
     internal override IEnumerable<Option> Options => [Url, .. Connection.All, CommandProperties];
@@ -36,7 +36,9 @@ internal sealed class SchemasTool : Tool
         OnlyReads = parsed => !IsChange(parsed) || (parsed.Has(Url) && !parsed.Has(Connection.Profile)),
     };
 
-    private Option<string?> Url { get; } = Flags.Text("--url", "url", "The schema registry, or several URLs separated by commas (default: the cluster's).");
+    private Option<string?> Url { get; } = Flags
+        .Text("--url", "url", "The schema registry, or several URLs separated by commas (default: the cluster's).")
+        .Or("--schema-registry");
 
     private Option<string?> CommandConfig { get; } =
         Flags.Text("--command-config", "file", "A file with schema.registry.url, basic.auth.user.info and similar properties.");

@@ -43,7 +43,7 @@ internal sealed class SubjectSettingTool : SchemasSubtool
 
     protected override async Task<int> RunAsync(Invocation run, RegistryClient registry)
     {
-        string? subject = run.Has(Reset) ? run.Require(Subject) : run.Get(Subject);
+        string? subject = run.Has(Reset) ? RequireSubject(run) : SubjectOf(run);
         string path = subject is null ? _setting.Path : $"{_setting.Path}/{RegistryClient.Escape(subject)}";
         if (run.Get(Set) is { } value)
         {
