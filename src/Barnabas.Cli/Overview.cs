@@ -19,6 +19,7 @@ internal static class Overview
           why         explain a rebalance, a lag or an offline partition
           console     show any Kafka cluster in a browser
           schemas     register, compare and list schemas
+          undo        bring back a deleted topic, deleted records or earlier values
 
         Running a cluster
           cluster              check its health, set one up, or run one here
