@@ -22,12 +22,13 @@ namespace Barnabas.Cli;
 /// <summary>The executable's commands by name, apart from running a broker. Stateless.</summary>
 internal static class CommandCatalog
 {
-    private static readonly string[] Own = ["console", "storage", "restore", "revert", "mirror", "kubernetes", "completion"];
+    private static readonly string[] Own = ["console", "storage", "undo", "restore", "revert", "mirror", "kubernetes", "completion"];
 
     public static Tool? Find(string name) => name switch
     {
         "console" => new ConsoleTool(),
         "storage" => new StorageTool(),
+        "undo" => new UndoTool(),
         "restore" => new RestoreTool(),
         "revert" => new RevertTool(),
         "mirror" => new MirrorTool(new MirrorEnvironment(SyncWithDirectories)),

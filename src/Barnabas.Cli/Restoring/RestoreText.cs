@@ -57,25 +57,49 @@ internal static class RestoreText
         results.Tell(plan.Report.Warnings);
     }
 
-    public static void Show(Presenter results, TopicCopy copy)
+    /// <summary>Shows which records a restore of one topic would write. JSON gets the ranges only if no result follows.</summary>
+    public static void Preview(Presenter results, TopicChain chain, RestoredRanges ranges, bool isDryRun)
     {
+        TopicCopy copy = chain.First;
         string flaw = copy.Point.Flaw is { } reason ? $" Partitions may be older than that, and transactions partial. {reason}" : "";
-        if (copy.Joined?.States[0].Kept is { } first)
+        results.Tell(copy.Joined?.States[0].Kept is { } first && first.Round != copy.Point.Round
+            ? $"Restore points {first.Round} to {copy.Point.Round} have {copy.Topic.Name} "
+                + $"from {Time(first.TakenAtMs)} to {Time(copy.Point.TakenAtMs)}.{flaw}"
+            : $"Restore point {copy.Point.Round} has {copy.Topic.Name} as of {Time(copy.Point.TakenAtMs)}.{flaw}");
+        results.Tell(ranges.Partitions.Select(one => copy.Joined is null ? Describe(one) : DescribeJoined(one)));
+        results.Tell([.. GapsOf(copy.Topic.Name, ranges), .. chain.Damage, .. copy.Others]);
+        if (isDryRun)
         {
-            results.Tell($"Restore points {first.Round} to {copy.Point.Round} have {copy.Topic.Name} "
-                + $"from {Time(first.TakenAtMs)} to {Time(copy.Point.TakenAtMs)}.{flaw}");
-            results.Show(Partitions(copy.Partitions), writer => WriteEach(writer, copy.Partitions.Select(DescribeJoined)));
+            ShowJson(results, ranges);
         }
-        else
-        {
-            results.Tell($"Restore point {copy.Point.Round} has {copy.Topic.Name} as of {Time(copy.Point.TakenAtMs)}.{flaw}");
-            results.Show(Partitions(copy.Partitions), writer => WriteEach(writer, copy.Partitions.Select(Describe)));
-        }
-
-        results.Tell(copy.Gaps.Select(gap => $"{copy.Topic.Name}-{gap.Partition} has a gap: no restore point has offsets {gap.Hole}."));
-        results.Tell(copy.Damage);
-        results.Tell(copy.Others);
     }
+
+    /// <summary>Shows which offsets a restore has written, and all that are missing among them.</summary>
+    public static void Result(Presenter results, string name, RestoredRanges ranges)
+    {
+        results.Tell(ranges.Partitions.Select(one => one.Start < one.End
+            ? $"{name}-{one.Partition} has offsets {one.Start} to {one.End - 1}{Except(one)}."
+            : $"{name}-{one.Partition} is empty at offset {one.End}."));
+        results.Tell(GapsOf(name, ranges));
+        results.Tell(
+            from one in ranges.Partitions
+            from hole in one.Holes
+            where !ranges.Gaps.Contains((one.Partition, hole))
+            select $"{name}-{one.Partition} has a gap: the backup has lost offsets {hole}.");
+    }
+
+    /// <summary>The list of partitions is the first document in JSON.</summary>
+    public static void ShowJson(Presenter results, RestoredRanges ranges)
+    {
+        if (results.Form == OutputForm.Json)
+        {
+            results.Show(Partitions(ranges.Partitions), static _ => { });
+        }
+    }
+
+    /// <summary>Says how to end the restore that holds a topic.</summary>
+    public static string Remedy(string name) =>
+        $"Finish the restore with barnabas undo {name} --config FILE, or add --cancel to give it up.";
 
     public static void Show(Presenter results, IReadOnlyList<AbortReport> aborted)
     {
@@ -114,8 +138,14 @@ internal static class RestoreText
         return $"{DescribeRange(partition)}; {lost}";
     }
 
-    private static string DescribeJoined(PartitionReport partition) =>
-        DescribeRange(partition) + (partition.Lost == 0 ? "" : $", except for {Count(partition.Lost, "offset")}");
+    private static string DescribeJoined(PartitionReport partition) => DescribeRange(partition) + Except(partition);
+
+    private static string Except(PartitionReport partition) => partition.Lost == 0 ? "" : $", except for {Count(partition.Lost, "offset")}";
+
+    public static IEnumerable<string> GapsOf(string name, RestoredRanges ranges) =>
+        from gap in ranges.Gaps
+        orderby gap.Partition, gap.Hole.Start
+        select $"{name}-{gap.Partition} has a gap: no restore point has offsets {gap.Hole}.";
 
     private static string DescribeRange(PartitionReport partition) => partition.Start < partition.End
         ? $"{partition.Topic}-{partition.Partition}: offsets {partition.Start} to {partition.End - 1} come back"
@@ -152,7 +182,7 @@ internal static class RestoreText
 
     private static Listing Partitions(IEnumerable<PartitionReport> partitions)
     {
-        var listing = new Listing("Partitions (more may be lost)", "Topic", "Partition", "Tiered", "Start", "End", "Lost", "Holes");
+        var listing = new Listing("Partitions", "Topic", "Partition", "Tiered", "Start", "End", "Lost", "Holes");
         foreach (PartitionReport one in partitions)
         {
             string[] holes = [.. one.Holes.Select(static hole => hole.ToString())];

@@ -95,7 +95,7 @@ internal sealed class RestoreTool : Tool
     private Connection Connection { get; } = new()
     {
         HasDefaults = true,
-        OnlyReads = static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name == "--verify" && parsed.Has(flag)),
+        OnlyReads = static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name is "--verify" or "--dry-run" && parsed.Has(flag)),
     };
 
     internal override async Task<int> RunAsync(Invocation run)
@@ -186,7 +186,7 @@ internal sealed class RestoreTool : Tool
         }
     }
 
-    private static Guid? BackupOf(string? text)
+    internal static Guid? BackupOf(string? text)
     {
         if (text is null)
         {

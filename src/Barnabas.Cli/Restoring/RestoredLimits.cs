@@ -42,7 +42,7 @@ internal sealed class RestoredLimits(TopicHistory history, SavedTopic saved, Sav
             : $"After the restore, {name} {after}, so that no restored record is deleted. Set the right limits with barnabas topics set.";
     }
 
-    private static Retention RetentionOf(TopicLimits limits) => Retention.Of(key => key switch
+    public static Retention RetentionOf(TopicLimits limits) => Retention.Of(key => key switch
     {
         Retention.Time => $"{limits.Ms}",
         Retention.Size => $"{limits.Bytes}",

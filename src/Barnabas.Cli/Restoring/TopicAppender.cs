@@ -23,6 +23,15 @@ internal sealed class TopicAppender(Invocation run, CopyWriter writer, string to
     /// <summary>Leaves out the records below an offset, and lets the partition end there at least.</summary>
     public void SkipTo(int partition, long offset) => _pending[partition].SkipTo(offset);
 
+    /// <summary>Where a partition ends once the pending batches are written.</summary>
+    public long EndOf(int partition) => _pending[partition].End;
+
+    /// <summary>
+    /// Continues after whatever the partitions have, and fails unless the topic is still being filled. Nothing may be
+    /// pending.
+    /// </summary>
+    public Task CatchUpAsync() => RepeatAsync(Enumerable.Range(0, partitions), IsAppended);
+
     public Task AppendAsync(int partition, ReadOnlyMemory<byte> batch)
     {
         if (_pending[partition].AddFetched(batch, aborted: null) is { } damage)
@@ -58,13 +67,13 @@ internal sealed class TopicAppender(Invocation run, CopyWriter writer, string to
         }
 
         using CopyBatches sent = _pending[partition];
-        if (result.LogEnd < sent.ExpectedEnd || result.LogEnd > sent.End)
+        if (result.LogEnd < sent.ExpectedEnd)
         {
             throw new ToolException(
-                $"{topic}-{partition} ends at {result.LogEnd} instead of {sent.End}: the partition has lost records, "
-                    + "or another process writes to it.");
+                $"{topic}-{partition} ends at {result.LogEnd} instead of {sent.End}: the partition has lost records.");
         }
 
+        // It may be ahead, because another run with the same mark writes the same records.
         _pending[partition] = new CopyBatches(result.LogEnd, result.LogEnd);
         _pending[partition].AddFetched(sent.Bytes, aborted: null);
         return result.Error == ErrorCode.None && _pending[partition].IsEmpty;

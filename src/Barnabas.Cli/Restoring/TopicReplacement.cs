@@ -2,13 +2,10 @@ using Barnabas.Broker.Backups;
 using Barnabas.Broker.Restoring;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
-using Barnabas.Client.Copying;
-using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
@@ -17,52 +14,58 @@ namespace Barnabas.Cli.Restoring;
 
 /// <summary>
 /// Deletes a live topic so that a restore can create it again with more records. First the topic refuses producers, and the backup
-/// proves that it has all of the topic. Until then a failure changes nothing. Used once.
+/// proves that it has all of the topic, and its mark. Until then a failure changes nothing. Used once.
 /// </summary>
-internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicCopy preview, Func<Task<TopicCopy>> readAgain)
+internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, TopicChain preview, TopicState present)
 {
-    /// <summary>The next round may have begun before the last write.</summary>
-    private const int AwaitedRounds = 2;
+    /// <summary>The leader of the rounds may learn of the mark late, or a partition may be changing its leader.</summary>
+    private const int MaxPoints = 10;
 
-    private const int MaxIntervals = 10;
+    private const string UseCopy = "For a copy, use barnabas restore with --as.";
 
-    private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+    private static readonly ListOffsetsOptions Committed = new() { IsolationLevel = IsolationLevel.ReadCommitted };
 
-    private readonly CopyWriter _writer = new(admin.Cluster);
-    private readonly MirrorSetting _fence =
-        new MirrorSetting(MirrorSetting.Backup, admin.Cluster.View.ClusterId ?? "", preview.Topic.Id).AsOriginalIf(true);
+    private readonly TopicHold _hold = new(site, present, plan with { IsHold = true });
 
-    public required bool AcceptsLoss { get; init; }
+    private string Name => site.Name;
 
-    private string Name => preview.Topic.Name;
+    private Guid Id => present.Topic.Id;
 
-    private string Remedy => $"Run the command again, or give up with: barnabas topics set {Name} {MirrorSetting.Key}=default";
+    private CancellationToken Cancellation => site.Run.Cancellation;
 
     /// <summary>Refuses what would fail later, while the topic is still untouched.</summary>
     public async Task CheckAsync(TopicGroups groups)
     {
-        if (preview.Point.Cluster.ClusterId != admin.Cluster.View.ClusterId)
+        if (preview.First.Point.Cluster.ClusterId != site.ClusterId)
         {
-            throw Refusal($"This is the backup of cluster {preview.Point.Cluster.ClusterId}, so it lacks the latest records. Use --as.");
+            throw Refusal(
+                $"This is the backup of cluster {preview.First.Point.Cluster.ClusterId}, so it lacks the latest records. {UseCopy}");
         }
 
         // The command could not be repeated after a failure, or would wait in vain for the last records.
-        PointList list = preview.Joined!.Points.List;
-        if (list.HistoryMs == 0 || preview.Point.Round < list.Latest.Round)
+        PointList list = preview.First.Joined!.Points.List;
+        if (list.HistoryMs == 0 || list.Latest.Excluded.Contains(Id))
         {
-            throw Refusal("The backup keeps no history, or the topic is now excluded from it. Use --as.");
+            throw Refusal($"The backup keeps no history, or the topic is now excluded from it. {UseCopy}");
         }
 
-        var resource = ConfigResource.Topic(Name);
-        var settings = (await admin.DescribeConfigsAsync([resource], null, run.Cancellation).ConfigureAwait(false))[resource];
-        if (MirrorSetting.Parse(settings.Value.Find(MirrorSetting.Key)?.Value) is { } mirror && mirror != _fence)
+        if (present.Mark is { } mark && (!mark.IsHold || mark.Source != plan.Source))
         {
-            throw Refusal($"A mirror or another restore is filling the topic ({MirrorSetting.Key}). Use --as.");
+            throw Refusal($"Another restore holds the topic, or was interrupted. {RestoreText.Remedy(Name)}");
+        }
+
+        if (present.Mark is null && MirrorSetting.Parse(present.Topic.Settings.GetValueOrDefault(MirrorSetting.Key)) is not null)
+        {
+            throw Refusal($"A mirror is filling the topic ({MirrorSetting.Key}). {UseCopy}");
+        }
+
+        if (SavedTopics.HasState(Name) && Id != plan.Source && present.Copies.Values.Any(static copy => copy.End > 0))
+        {
+            throw Refusal($"Schemas have been registered since the deletion, and may have the ids of earlier ones. {UseCopy}");
         }
 
         var trial = new AlterationOptions { ValidateOnly = true };
-        var created = (await admin.CreateTopicsAsync([new NewTopic(Name)], trial, run.Cancellation).ConfigureAwait(false))[Name];
+        var created = (await site.Admin.CreateTopicsAsync([new NewTopic(Name)], trial, Cancellation).ConfigureAwait(false))[Name];
         if (created.Error?.Code != ErrorCode.TopicAlreadyExists)
         {
             created.EnsureSuccess();
@@ -72,81 +75,90 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
         await RequireStoppedAsync(groups).ConfigureAwait(false);
     }
 
-    /// <summary>Returns what the backup has of the deleted topic.</summary>
-    public async Task<(TopicCopy Copy, TopicGroups Groups)> DeleteAsync()
+    /// <summary>Fails if another run has taken or replaced the topic since the preview.</summary>
+    public Task RequireUnchangedAsync() => _hold.RequireUnchangedAsync();
+
+    /// <summary>Returns what the backup has, with all of the deleted topic.</summary>
+    public async Task<(TopicChain Chain, TopicGroups Groups)> DeleteAsync()
     {
-        // A killed command can say nothing, and the producers' error only names a mirror.
-        run.Context.Error.WriteLine($"{Name} will refuse producers. If this command is killed before it deletes {Name}, "
-            + $"do not delete the topic yourself. {Remedy}");
-        (TopicCopy, TopicGroups) saved;
+        // A killed command can say nothing.
+        site.Run.Context.Error.WriteLine(
+            $"{Name} will refuse producers. If this command is killed, do not delete the topic. {RestoreText.Remedy(Name)}");
+        (TopicChain, TopicGroups) saved;
         try
         {
-            await AlterAsync(ConfigAlteration.Set(MirrorSetting.Key, $"{_fence}"), run.Cancellation).ConfigureAwait(false);
-            saved = await SaveAsync().ConfigureAwait(false);
+            saved = await SaveAsync(await _hold.TakeAsync().ConfigureAwait(false)).ConfigureAwait(false);
         }
         catch
         {
-            await ReleaseAsync().ConfigureAwait(false);
+            await _hold.GiveUpAsync().ConfigureAwait(false);
             throw;
         }
 
         // After any other error the deletion may still happen, so producers must stay out.
-        Guid id = preview.Topic.Id;
-        var deleted = (await admin.DeleteTopicsAsync([id], null, run.Cancellation).ConfigureAwait(false))[id];
+        var deleted = (await site.Admin.DeleteTopicsAsync([Id], null, CancellationToken.None).ConfigureAwait(false))[Id];
         if (deleted.Error?.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.TopicDeletionDisabled)
         {
-            await ReleaseAsync().ConfigureAwait(false);
+            await _hold.GiveUpAsync().ConfigureAwait(false);
         }
         else if (!deleted.IsSuccess)
         {
-            run.Context.Error.WriteLine($"{Name} refuses producers until you run the command again.");
+            site.Run.Context.Error.WriteLine($"{Name} may refuse producers, or have been deleted. {RestoreText.Remedy(Name)}");
         }
 
         deleted.EnsureSuccess();
         return saved;
     }
 
-    private async Task<(TopicCopy, TopicGroups)> SaveAsync()
+    private async Task<(TopicChain, TopicGroups)> SaveAsync(long[] ends)
     {
-        long[] ends = await EndsAsync().ConfigureAwait(false);
-        long[] stable = await OffsetsAsync(OffsetSpec.Latest, ends.Length).ConfigureAwait(false);
+        int[] all = [.. Enumerable.Range(0, ends.Length)];
+        long[] stable = await site.Present.OffsetsAsync(OffsetSpec.Latest, all, Committed).ConfigureAwait(false);
         if (!stable.SequenceEqual(ends))
         {
             throw Refusal("A transaction is open in the topic. Stop its producers, and run the command again when the transaction has ended.");
         }
 
-        run.Context.Error.WriteLine($"Waiting for a restore point with the last records and offsets of {Name}.");
-        TopicCopy copy = await AwaitPointAsync().ConfigureAwait(false);
-        TopicGroups groups = await copy.ReadGroupsAsync().ConfigureAwait(false);
-        if (!AcceptsLoss && copy.Damage.Concat(groups.Damage).FirstOrDefault() is { } damage)
+        site.Run.Context.Error.WriteLine($"Waiting for a restore point with the last records and offsets of {Name}.");
+        TopicChain chain = await AwaitPointAsync().ConfigureAwait(false);
+        TopicCopy copy = chain.Parts[^1];
+        TopicGroups groups = await chain.ReadGroupsAsync().ConfigureAwait(false);
+        if (!site.Request.AcceptsLoss && chain.Damage.Concat(groups.Damage).FirstOrDefault() is { } damage)
         {
             throw Refusal($"{damage} Put the objects back, or add --accept-loss.");
         }
 
-        long[] starts = await OffsetsAsync(OffsetSpec.Earliest, ends.Length).ConfigureAwait(false);
-        foreach (int index in Enumerable.Range(0, ends.Length))
+        long[] starts = await site.Present.OffsetsAsync(OffsetSpec.Earliest, all, Committed).ConfigureAwait(false);
+        int lacking = Array.FindIndex(all, index => !Covers(copy.Partitions.ElementAtOrDefault(index), starts[index], ends[index]));
+        if (lacking >= 0)
         {
-            if (copy.Topic.Id != preview.Topic.Id || !Covers(copy.Partitions.ElementAtOrDefault(index), starts[index], ends[index]))
-            {
-                throw Refusal($"The backup lacks records that partition {index} still has. See barnabas restore --verify.");
-            }
+            throw Refusal($"The backup lacks records that partition {lacking} still has. See barnabas restore --verify.");
+        }
+
+        if (Id != plan.Source && await RecordComparison.HasRecordsOfAsync(copy, chain.Without(Id)).ConfigureAwait(false) == true)
+        {
+            throw Refusal(
+                $"Another restore has already brought back records of the deleted topic, which would be there twice. {UseCopy}");
         }
 
         // Only a download finds wrong bytes, and the brokers' records must not be deleted before.
-        using (var progress = new RestoreProgress(run, static offsets => RestoreWords.Count(offsets, "offset")))
+        using (var progress = new RestoreProgress(site.Run, static offsets => RestoreWords.Count(offsets, "offset")))
         {
-            await copy.ReadCommittedAsync(progress.Show).LongCountAsync(run.Cancellation).ConfigureAwait(false);
+            await chain.ReadCommittedAsync(progress.Show).LongCountAsync(Cancellation).ConfigureAwait(false);
         }
 
         await RequireStoppedAsync(groups).ConfigureAwait(false);
         if (groups.Damage is [])
         {
-            await RequireSavedOffsetsAsync(copy, groups).ConfigureAwait(false);
+            TopicGroups own = chain.Parts.Count == 1 ? groups : await copy.ReadGroupsAsync().ConfigureAwait(false);
+            await RequireSavedOffsetsAsync(copy, own).ConfigureAwait(false);
         }
 
         await RequireBrokersAsync().ConfigureAwait(false);
-        long[] endsNow = await EndsAsync().ConfigureAwait(false);
-        return endsNow.SequenceEqual(ends) ? (copy, groups) : throw Refusal("The topic has changed meanwhile. Run the command again.");
+
+        // This comes last, because it also shows that no other run has taken the topic.
+        long[] endsNow = await _hold.EndsAsync().ConfigureAwait(false);
+        return endsNow.SequenceEqual(ends) ? (chain, groups) : throw Refusal("The topic has changed meanwhile. Run the command again.");
     }
 
     private static bool Covers(PartitionReport? saved, long start, long end) => saved is not null
@@ -154,97 +166,50 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
         && saved.End >= end
         && !saved.Holes.Any(hole => Math.Max(hole.Start, start) < Math.Min(hole.End, end));
 
-    /// <summary>Returns the copy once its last point is consistent, and began after this call.</summary>
-    private async Task<TopicCopy> AwaitPointAsync()
+    /// <summary>
+    /// Returns the chain once it ends with a consistent point of the held topic. The mark in it lets another run
+    /// continue.
+    /// </summary>
+    private async Task<TopicChain> AwaitPointAsync()
     {
-        PointList list = await ListAsync().ConfigureAwait(false);
-        long wanted = list.Latest.Round + AwaitedRounds;
-        var interval = TimeSpan.FromMilliseconds(list.IntervalMs);
-        long began = run.Context.Time.GetTimestamp();
-        while (run.Context.Time.GetElapsedTime(began) < (MaxIntervals * interval) + Timeout)
+        string? flaw = null;
+        for (int attempt = 0; attempt < MaxPoints; attempt++)
         {
-            if (list.LastUsable?.Round >= wanted)
+            PointHistory points = await site.NextPointAsync().ConfigureAwait(false);
+            await _hold.EndsAsync().ConfigureAwait(false);
+            TopicChain chain = await TopicChain.JoinAsync(site.Segments, points, Name, plan, Id, Cancellation)
+                .ConfigureAwait(false);
+            TopicCopy last = chain.Parts[^1];
+            flaw = last.Point.Flaw;
+            if (flaw is null && last.Point.Round == points.List.Latest.Round && last.Topic.Id == Id && RestoreMark.Of(last.Topic) == _hold.Mark)
             {
-                TopicCopy copy = await readAgain().ConfigureAwait(false);
-                if (copy.Point.Flaw is null && copy.Point.Round >= wanted)
-                {
-                    return copy;
-                }
-
-                wanted = list.Latest.Round + 1;
+                return chain;
             }
-
-            await Task.Delay(Backoff + (interval / 30), run.Context.Time, run.Cancellation).ConfigureAwait(false);
-            list = await ListAsync().ConfigureAwait(false);
         }
 
-        throw Refusal($"The backup makes no consistent restore point with the topic. {list.Latest.Flaw ?? "See barnabas restore --verify."}");
-    }
-
-    private async Task<PointList> ListAsync()
-    {
-        BackupStore backup = preview.Joined!.Points.Backup;
-        return (await PointHistory.RequireAsync(backup.Store, backup.Id, run.Cancellation).ConfigureAwait(false)).List;
-    }
-
-    /// <summary>A leader responds once it refuses producers, and all that it has taken is committed.</summary>
-    private async Task<long[]> EndsAsync()
-    {
-        var topic = (await admin.DescribeTopicsAsync([Name], null, run.Cancellation).ConfigureAwait(false))[Name].EnsureSuccess();
-        CopyAppend[] probes =
-        [
-            .. from index in Enumerable.Range(0, topic.Partitions.Length)
-               select new CopyAppend(new TopicPartition(Name, index), preview.Topic.Id, _fence, Batches: null),
-        ];
-        long began = run.Context.Time.GetTimestamp();
-        while (true)
-        {
-            CopyResult[] results = await _writer.AppendAsync(probes, run.Cancellation).ConfigureAwait(false);
-            int failed = Array.FindIndex(results, static result => result.Error != ErrorCode.None);
-            if (failed < 0)
-            {
-                return [.. results.Select(static result => result.LogEnd)];
-            }
-
-            bool mayRetry = results[failed].Error == ErrorCode.PolicyViolation || results[failed].Error.IsRetriable;
-            if (!mayRetry || run.Context.Time.GetElapsedTime(began) > Timeout)
-            {
-                throw Refusal($"Partition {failed} cannot be written: {results[failed].Message}");
-            }
-
-            await Task.Delay(Backoff, run.Context.Time, run.Cancellation).ConfigureAwait(false);
-        }
-    }
-
-    private async Task<long[]> OffsetsAsync(OffsetSpec which, int count)
-    {
-        TopicPartition[] partitions = [.. Enumerable.Range(0, count).Select(index => new TopicPartition(Name, index))];
-        var options = new ListOffsetsOptions { IsolationLevel = IsolationLevel.ReadCommitted };
-        var offsets = await admin.ListOffsetsAsync(partitions.ToDictionary(static id => id, _ => which), options, run.Cancellation)
-            .ConfigureAwait(false);
-        return [.. partitions.Select(id => offsets[id].Value.Offset)];
+        throw Refusal($"The backup makes no consistent restore point with the topic. {flaw ?? "See barnabas restore --verify."}");
     }
 
     /// <summary>The new topic would keep fewer replicas for good.</summary>
     private async Task RequireBrokersAsync()
     {
-        int running = (await admin.DescribeClusterAsync(null, run.Cancellation).ConfigureAwait(false)).Nodes.Length;
-        int replicas = preview.Topic.Partitions[0].Replicas.Count;
+        int running = (await site.Admin.DescribeClusterAsync(null, Cancellation).ConfigureAwait(false)).Nodes.Length;
+        int replicas = preview.First.Topic.Partitions[0].Replicas.Count;
         if (running < replicas)
         {
-            throw Refusal($"The topic has {replicas} replicas, but not as many brokers are running. Start the missing brokers, or use --as.");
+            throw Refusal($"The topic has {replicas} replicas, but not as many brokers are running. Start the missing brokers.");
         }
     }
 
     /// <summary>A running consumer would lose its position while the topic is refilled, and its group's offsets cannot be set.</summary>
     private async Task RequireStoppedAsync(TopicGroups groups)
     {
-        var listed = await admin.ListGroupsAsync(null, run.Cancellation).ConfigureAwait(false);
+        var listed = await site.Admin.ListGroupsAsync(null, Cancellation).ConfigureAwait(false);
         string[] running =
         [
             .. listed.Where(static group => group.State is not (GroupState.Empty or GroupState.Dead))
                 .Select(static group => group.GroupId)
-                .Intersect(groups.Consumers.Concat(groups.Queues).Select(static offset => offset.Group))
+                .Intersect(groups.All.Select(static offset => offset.Group))
                 .Order(StringComparer.Ordinal),
         ];
         if (running.Length > 0)
@@ -257,11 +222,11 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
     private async Task RequireSavedOffsetsAsync(TopicCopy copy, TopicGroups groups)
     {
         TopicPartition[] partitions = [.. copy.Partitions.Select(saved => new TopicPartition(Name, saved.Partition))];
-        var wanted = (await admin.ListGroupsAsync(null, run.Cancellation).ConfigureAwait(false))
+        var wanted = (await site.Admin.ListGroupsAsync(null, Cancellation).ConfigureAwait(false))
             .Where(static group => group.Type != GroupType.Share && group.GroupId != MirrorProgress.Group)
             .DistinctBy(static group => group.GroupId)
             .ToDictionary(static group => group.GroupId, IReadOnlyCollection<TopicPartition>? (_) => partitions);
-        var committed = await admin.ListConsumerGroupOffsetsAsync(wanted, null, run.Cancellation).ConfigureAwait(false);
+        var committed = await site.Admin.ListConsumerGroupOffsetsAsync(wanted, null, Cancellation).ConfigureAwait(false);
         HashSet<OffsetOfGroup> savedOffsets = [.. groups.Consumers];
         string[] moved =
         [
@@ -278,24 +243,6 @@ internal sealed class TopicReplacement(Invocation run, AdminClient admin, TopicC
             throw Refusal("These groups have committed offsets meanwhile. Stop their consumers, and run the command again: "
                 + $"{string.Join(", ", moved.Order(StringComparer.Ordinal))}.");
         }
-    }
-
-    private async Task ReleaseAsync()
-    {
-        try
-        {
-            await AlterAsync(ConfigAlteration.Delete(MirrorSetting.Key), CancellationToken.None).ConfigureAwait(false);
-        }
-        catch (KafkaException failure)
-        {
-            run.Context.Error.WriteLine($"{Name} may still refuse producers. {failure.Message} {Remedy}");
-        }
-    }
-
-    private async Task AlterAsync(ConfigAlteration change, CancellationToken cancellation)
-    {
-        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> changes = new() { [ConfigResource.Topic(Name)] = [change] };
-        (await admin.IncrementalAlterConfigsAsync(changes, null, cancellation).ConfigureAwait(false)).EnsureSuccess();
     }
 
     private ToolException Refusal(string reason) => new($"{Name} was not replaced. {reason}");

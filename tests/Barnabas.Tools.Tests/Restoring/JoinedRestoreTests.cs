@@ -133,7 +133,7 @@ public sealed class JoinedRestoreTests
         await SetAsync(site, $"barnabas.mirror={fence.AsOriginalIf(true)}");
         await site.NextPointAsync();
         Assert.DoesNotContain("Delete it", (await RestoreAsync(site, "")).Failed().Error);
-        Assert.Contains("topics set orders barnabas.mirror=default", (await RestoreAsync(site, "--since start --yes")).Succeeded().Error);
+        Assert.Contains("barnabas undo orders", (await RestoreAsync(site, "--since start --yes")).Succeeded().Error);
 
         // The topic is now another one, so the same command never replaces it with the old records.
         await LostCluster.SendAsync(producer, Orders, "a2");

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Producing;
@@ -23,7 +24,7 @@ public sealed class TopicRestoreTests
         string copying = $"--bootstrap-server {site.Kafka.BootstrapServers} --alter --topic orders --add-config barnabas.mirror=copying:backup/x";
         (await OurTool.RunAsync("configs", copying)).Succeeded();
         string advice = (await RestoreAsync(site)).Failed().Error;
-        Assert.Contains("orders is incomplete. Delete it", advice);
+        Assert.Contains("Finish the restore with barnabas undo orders", advice);
 
         await site.NextPointAsync();
         (await site.Kafka.Admin.DeleteTopicsAsync(["orders"])).EnsureSuccess();
@@ -32,7 +33,7 @@ public sealed class TopicRestoreTests
         Assert.Contains("Several topics named orders have been deleted", choice);
         Assert.Contains("with 2 offsets", choice);
 
-        (await RestoreAsync(site, advice[advice.IndexOf("--point", StringComparison.Ordinal)..].Split('.')[0])).Succeeded();
+        (await RestoreAsync(site, Regex.Match(choice, @"with 2 offsets.*(--point \d+)").Groups[1].Value)).Succeeded();
         Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(Orders));
     }
 

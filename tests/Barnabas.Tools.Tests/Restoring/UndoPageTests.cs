@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Offsets;
+using Barnabas.Client.Consuming;
 using Barnabas.Client.Records;
 using Barnabas.Tools.Tests.Running;
 
@@ -18,58 +19,93 @@ public sealed class UndoPageTests
     public async Task A_topic_was_deleted()
     {
         await using var site = await LostCluster.StartAsync(1);
-        await site.Kafka.CreateTopicAsync("orders", 2);
-        await using var shop = new RunningShop(site, "orders");
-        shop.Start();
-        await shop.WorkAsync();
-        await shop.StopAsync();
-        await site.NextPointAsync();
-        (await RunAsync(site, "topics delete orders --yes")).Succeeded();
-        await Poll.UntilAsync("the deletion", LostCluster.Bound, () => site.Kafka.Broker.Image.Topics.Find("orders") is null);
-        string[] steps = StepsOf("A topic was deleted", count: 2);
+        await site.Kafka.CreateTopicAsync("orders", 2, ("retention.ms", "86400000"));
+        await using var producer = new SteadyProducer(site, "orders");
+        await producer.WorkAsync();
+        await producer.WhileIdleAsync(async () =>
+        {
+            await site.NextPointAsync();
+            (await RunAsync(site, "topics delete orders --yes")).Succeeded();
+            await Poll.UntilAsync("the deletion", LostCluster.Bound, () => site.Kafka.Broker.Image.Topics.Find("orders") is null);
+        });
+        var old = producer.Acknowledged.ToList();
+        await producer.WorkAsync();
+        string step = Assert.Single(StepsOf("A topic was deleted", count: 1));
 
-        Assert.Contains("the topic was deleted", (await RunAsync(site, steps[0])).Succeeded().Out);
-        (await RunAsync(site, steps[1])).Succeeded();
+        Assert.Contains("orders was created again", (await RunAsync(site, $"{step} --dry-run")).Succeeded().Out);
+        Assert.Contains("add --yes", (await RunAsync(site, step)).Failed().Error);
+        Assert.Contains("orders keeps 1 day, as before.", (await RunAsync(site, $"{step} --yes")).Succeeded().Out);
 
-        await FinishAsync(site, shop);
+        var records = await CompareAsync(site, producer);
+        Assert.Empty(old.Except(records));
+        Assert.Contains("There is nothing to undo", (await RunAsync(site, $"{step} --yes")).Succeeded().Out);
     }
 
     [Fact]
     public async Task Records_were_deleted()
     {
         await using var site = await LostCluster.StartAsync(3, ("barnabas.remote.storage.backup.interval.ms", "500"));
-        await site.Kafka.CreateTopicAsync("orders", 2);
-        await using var shop = new RunningShop(site, "orders");
-        shop.Start();
-        await shop.WorkAsync();
-        await site.NextPointAsync();
-        long before = NowMs;
-        for (int i = 0; i < 3; i++)
+        await site.Kafka.CreateTopicAsync("orders", 2, ("retention.ms", "2592000000"));
+        await using var producer = new SteadyProducer(site, "orders");
+        await producer.WorkAsync();
+        await CommitAsync(1);
+        for (int i = 0; i < 2; i++)
         {
-            await shop.WorkAsync();
-            var saved = shop.Acknowledged.Where(one => shop.Deliveries.ContainsKey(one.Key)).GroupBy(static one => one.Partition)
-                .ToDictionary(static all => new TopicPartition("orders", all.Key), static all => all.Max(static one => one.Offset) + 1);
+            await producer.WorkAsync();
+            var saved = producer.Ends;
             await site.NextPointAsync();
             (await site.Kafka.Admin.DeleteRecordsAsync(saved)).EnsureSuccess();
         }
 
         (await RunAsync(site, "topics set orders retention=30min --yes")).Succeeded();
         await site.NextPointAsync();
-        string[] steps = [.. StepsOf("Records were deleted", count: 4).Select(step => step.Replace("2026-03-02T09:14", $"{before}"))];
+        long skippedTo = producer.Ends[new TopicPartition("orders", 0)];
+        await CommitAsync(skippedTo);
+        string step = Assert.Single(StepsOf("Records were deleted", count: 1));
 
-        Assert.Contains("retention.ms", (await RunAsync(site, steps[0])).Succeeded().Out);
-        (await RunAsync(site, steps[1])).Succeeded();
+        await using (var member = site.Kafka.CreateConsumer<string, string>(new ConsumerOptions { GroupId = "billing", EnableAutoCommit = false }))
+        {
+            member.Subscribe(["orders"]);
+            Assert.NotEmpty(await member.PollAsync(LostCluster.Bound));
+            ToolResult refused = (await RunAsync(site, $"{step} --yes")).Failed();
+            Assert.Matches("(?s)lost .* that its retention would have kept.*30 days.*30 minutes.*orders-0: offsets 0 to ", refused.Out);
+            Assert.Contains("Stop the consumers of these groups", refused.Error);
+        }
+
+        string said = (await RunAsync(site, $"{step} --yes")).Succeeded().Out;
+
+        Assert.Matches($"(?s)billing continues at offset {skippedTo} .*keeps 30 days, as before.*orders-0 has offsets 0 to", said);
+        Assert.DoesNotContain("gap", said);
+        (await RunAsync(site, Regex.Match(said, "barnabas (groups seek .*)").Groups[1].Value)).Succeeded();
+        Assert.Equal(1, (await site.Kafka.Admin.ListConsumerGroupOffsetsAsync("billing"))[new TopicPartition("orders", 0)].Value?.Offset);
+        var records = await CompareAsync(site, producer);
+        Assert.Equal(producer.Acknowledged.Order(), records);
+        Assert.Equal("2592000000", site.Kafka.Broker.Image.Configurations.OfTopic("orders")["retention.ms"]);
+
+        async Task CommitAsync(long offset)
+        {
+            Dictionary<TopicPartition, OffsetAndMetadata> offsets = new() { [new TopicPartition("orders", 0)] = new OffsetAndMetadata(offset) };
+            (await site.Kafka.Admin.AlterConsumerGroupOffsetsAsync("billing", offsets)).EnsureSuccess();
+        }
+    }
+
+    [Fact]
+    public async Task An_undo_was_interrupted()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 2);
+        await using var producer = new SteadyProducer(site, "orders");
+        await producer.WorkAsync();
+        var saved = producer.Ends;
         await site.NextPointAsync();
-        string preview = (await RunAsync(site, steps[2])).Succeeded().Out;
-        Assert.Matches("(?s)orders-0: offsets 0 to .*keeps 30 minutes.*keeps 30 days.*keeps its records forever", preview);
-        Assert.DoesNotContain("gap", preview);
-        Assert.Contains("Stop the consumers of these groups", (await RunAsync(site, $"{steps[3]} --yes")).Failed().Error);
-        await shop.WorkAsync();
-        await shop.StopAsync();
-        Assert.Contains("add --yes", (await RunAsync(site, steps[3])).Failed().Error);
-        (await RunAsync(site, $"{steps[3]} --yes")).Succeeded();
+        (await site.Kafka.Admin.DeleteRecordsAsync(saved)).EnsureSuccess();
 
-        await FinishAsync(site, shop);
+        // The producer creates the topic while it is missing.
+        await using var killed = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
+        await producer.WorkAsync();
+        (await RunAsync(site, $"{StepsOf("An undo was interrupted", count: 1)[0]} --yes")).Succeeded();
+
+        await CompareAsync(site, producer);
     }
 
     [Fact]
@@ -97,14 +133,14 @@ public sealed class UndoPageTests
         await site.NextPointAsync();
         long until = await NextMillisecondAsync();
         await WriteAsync("later", "fixed");
-        string[] steps = [.. StepsOf("Wrong values were written", count: 4)
+        string[] steps = [.. StepsOf("Wrong values were written", count: 3)
             .Select(step => step.Replace("2026-03-02T09:14", $"{since}").Replace("2026-03-02T09:40", $"{until}"))];
 
         Assert.Contains("member", (await RunAsync(site, steps[0].Replace("pricing", "billing"))).Succeeded().Out);
-        string preview = (await RunAsync(site, steps[1])).Succeeded().Out;
+        string preview = (await RunAsync(site, $"{steps[1]} --dry-run")).Succeeded().Out;
         Assert.Matches(@"(?s)earlier value: 2\s.*later value: 1\s.*already: 1\s", preview);
-        (await RunAsync(site, $"{steps[2]} --yes")).Succeeded();
-        Assert.Contains("There is nothing to revert", (await RunAsync(site, steps[2])).Succeeded().Out);
+        (await RunAsync(site, $"{steps[1]} --yes")).Succeeded();
+        Assert.Contains("There is nothing to revert", (await RunAsync(site, steps[1])).Succeeded().Out);
         await shop.WorkAsync();
         await shop.StopAsync();
 
@@ -118,7 +154,7 @@ public sealed class UndoPageTests
                 .Select(static record => $"{record.Key}={record.Value}/{record.Headers.Single().Text}").Order(StringComparer.Ordinal));
         Assert.Contains(shop.Acknowledged.Last().Key, shop.Store.Keys);
 
-        string copy = (await RunAsync(site, steps[3].Replace("orders", "prices"))).Succeeded().Out;
+        string copy = (await RunAsync(site, steps[2].Replace("orders", "prices"))).Succeeded().Out;
         Assert.Contains("prices-before keeps the latest record of each key", copy);
 
         // Not the partition that the key's hash would choose for all of them.
@@ -133,19 +169,23 @@ public sealed class UndoPageTests
         return now + 1;
     }
 
-    /// <summary>Follows "Finish a restore", and compares the topic and the consumer's store with all that was acknowledged.</summary>
-    private static async Task FinishAsync(LostCluster site, RunningShop shop)
+    /// <summary>
+    /// After the next check of retention, the topic must have each acknowledged record once, in its partition's order.
+    /// </summary>
+    private static async Task<List<(int Partition, long Offset, string Key)>> CompareAsync(LostCluster site, SteadyProducer producer)
     {
-        (await RunAsync(site, StepsOf("Finish a restore", count: 1)[0])).Succeeded();
-        shop.Start();
-        await shop.WorkAsync();
-        await shop.StopAsync();
+        await producer.WorkAsync();
+        await producer.StopAsync();
         await AwaitRetentionAsync(site);
+        var records = (await ReadAsync(site, "orders")).ConvertAll(static record => (record.Partition, record.Offset, record.Key));
 
-        var records = await ReadAsync(site, "orders");
-        Assert.Equal(shop.Acknowledged.Order(), records.Select(static record => (record.Partition, record.Offset, record.Key)));
-        Assert.Equal(shop.Acknowledged.Select(static one => (one.Key, one.Key)).Order(), shop.Store.Select(static one => (one.Key, one.Value)).Order());
-        Assert.All(shop.Deliveries, static delivery => Assert.Equal(1, delivery.Value));
+        // A record whose send has timed out may have been written.
+        HashSet<string> acknowledged = [.. producer.Acknowledged.Select(static one => one.Key)];
+        records.RemoveAll(record => !acknowledged.Contains(record.Key));
+        Assert.Equal(
+            producer.Acknowledged.OrderBy(static one => one.Partition).Select(static one => (one.Partition, one.Key)),
+            records.Select(static one => (one.Partition, one.Key)));
+        return records;
     }
 
     /// <summary>Returns once a check of retention has run.</summary>
@@ -159,7 +199,7 @@ public sealed class UndoPageTests
         await Poll.UntilAsync("retention", LostCluster.Bound, async () => (await site.Kafka.Admin.ListOffsetsAsync(start))[canary].Value.Offset > 0);
     }
 
-    private static async Task<List<Client.Consuming.ConsumerRecord<string, string>>> ReadAsync(LostCluster site, string topic) =>
+    private static async Task<List<ConsumerRecord<string, string>>> ReadAsync(LostCluster site, string topic) =>
     [
         .. await site.ReadAsync(new TopicPartition(topic, 0), static record => record),
         .. await site.ReadAsync(new TopicPartition(topic, 1), static record => record),
@@ -173,7 +213,7 @@ public sealed class UndoPageTests
         return steps;
     }
 
-    private static Task<ToolResult> RunAsync(LostCluster site, string command)
+    internal static Task<ToolResult> RunAsync(LostCluster site, string command)
     {
         string[] words = [.. command.Split(' ').Select(word => word == "config/server.properties" ? site.WriteConfiguration(1) : word)];
         return OurTool.RunAsync(words[0], [.. words[1..], "--bootstrap-server", site.Kafka.BootstrapServers]);

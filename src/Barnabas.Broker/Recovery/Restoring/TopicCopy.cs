@@ -102,16 +102,30 @@ internal sealed class TopicCopy
     /// <summary>Reads the offsets that groups had in the topic at the point. Their loss must not keep the records from coming back.</summary>
     public async Task<TopicGroups> ReadGroupsAsync()
     {
-        SavedTopic[] topics = [.. Point.Cluster.Topics.Where(static topic => SavedTopics.HasPositions(topic.Name))];
-        var facts = new RestoreFacts(Point.Cluster with { Topics = topics })
-        {
-            Id = Facts.Id,
-            Offsets = ShardsOf(TopicName.ConsumerOffsets),
-            Queues = ShardsOf(TopicName.ShareGroupState),
-        };
+        TopicGroups last = await ReadGroupsAsync(earlier: null).ConfigureAwait(false);
+
+        // A round during the topic's deletion may already lack the offsets.
+        return Point.Flaw is not null && Joined?.States.LastOrDefault(static state => state.Kept.IsUsable) is { } usable
+            ? (await ReadGroupsAsync(usable.Kept).ConfigureAwait(false)).FollowedBy(last, static _ => 0)
+            : last;
+    }
+
+    /// <summary>Reads the groups' offsets at one of the joined points, or else at the last point.</summary>
+    public async Task<TopicGroups> ReadGroupsAsync(KeptPoint? earlier)
+    {
         try
         {
-            facts = await PointSurvey.AddAsync(facts, Facts.Point!, _segments.Store, _cancellation).ConfigureAwait(false);
+            ChosenPoint chosen = earlier is null
+                ? Facts.Point!
+                : new ChosenPoint(Joined!.Points.List, await Joined.Points.ReadAsync(earlier).ConfigureAwait(false), TakesAll: false);
+            SavedTopic[] topics = [.. chosen.Point.Cluster.Topics.Where(static topic => SavedTopics.HasPositions(topic.Name))];
+            var facts = new RestoreFacts(chosen.Point.Cluster with { Topics = topics })
+            {
+                Id = Facts.Id,
+                Offsets = ShardsOf(topics, TopicName.ConsumerOffsets),
+                Queues = ShardsOf(topics, TopicName.ShareGroupState),
+            };
+            facts = await PointSurvey.AddAsync(facts, chosen, _segments.Store, _cancellation).ConfigureAwait(false);
             return new TopicGroups(OfTopic(facts.Offsets), OfTopic(facts.Queues), facts.Packs!.Damage);
         }
         catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable)
@@ -119,7 +133,8 @@ internal sealed class TopicCopy
             return new TopicGroups([], [], [failure.Message]);
         }
 
-        OffsetsBackup?[] ShardsOf(string name) => new OffsetsBackup?[Array.Find(topics, topic => topic.Name == name)?.Partitions.Count ?? 0];
+        static OffsetsBackup?[] ShardsOf(SavedTopic[] topics, string name) =>
+            new OffsetsBackup?[Array.Find(topics, topic => topic.Name == name)?.Partitions.Count ?? 0];
 
         OffsetOfGroup[] OfTopic(IEnumerable<OffsetsBackup?> shards) =>
         [

@@ -7,9 +7,13 @@ namespace Barnabas.Broker.Restoring;
 /// <summary>What one restore point has of a topic. The copies are keyed by their partitions.</summary>
 internal sealed record TopicState(KeptPoint Kept, SavedTopic Topic, TopicLimits Limits, IReadOnlyDictionary<int, LogCopy> Copies)
 {
+    public RestoreMark? Mark => RestoreMark.Of(Topic);
+
     /// <summary>Whether a restore was still filling the topic.</summary>
-    public bool IsIncomplete =>
-        MirrorSetting.Parse(Topic.Settings.GetValueOrDefault(MirrorSetting.Key)) is { SourceCluster: MirrorSetting.Backup, IsOriginal: false };
+    public bool IsIncomplete => Mark is { IsHold: false };
+
+    /// <summary>Whether a restore of another topic was holding this one, to append its records.</summary>
+    public bool Follows(Guid source) => Mark is { IsHold: true } held && held.Source == source && Topic.Id != source;
 }
 
 /// <summary>One topic in a run of restore points. Immutable.</summary>
@@ -64,7 +68,24 @@ internal sealed record TopicHistory(PointHistory Points, IReadOnlyList<TopicStat
     public static async Task<TopicHistory> UntilAsync(PointHistory points, SavedTopic topic, long round, CancellationToken cancellation) =>
         (await ReadAsync(points, topic.Name, 0, round, cancellation).ConfigureAwait(false)).Of(topic.Id);
 
-    private static async Task<TopicHistory> ReadAsync(PointHistory points, string name, long first, long last, CancellationToken cancellation)
+    /// <summary>Returns the last state of each topic, in the order in which the topics had the name.</summary>
+    public static IEnumerable<TopicState> LastOfEach(IEnumerable<TopicState> states) =>
+        states.GroupBy(static state => state.Topic.Id).Select(static all => all.Last());
+
+    /// <summary>Returns the name that a topic has in the backup, or null. Only the last point of each topic is read.</summary>
+    public static async Task<string?> NameOfAsync(PointHistory points, Guid id)
+    {
+        KeptPoint? last = points.List.Kept.LastOrDefault(point => point.Topics.Contains(id));
+        RestorePoint point = last is null ? points.List.Latest : await points.ReadAsync(last).ConfigureAwait(false);
+        return point.Cluster.Topics.FirstOrDefault(topic => topic.Id == id)?.Name;
+    }
+
+    /// <summary>Reads all topics that have had a name.</summary>
+    public static Task<TopicHistory> AllAsync(PointHistory points, string name, CancellationToken cancellation) =>
+        ReadAsync(points, name, 0, long.MaxValue, cancellation);
+
+    /// <summary>Reads all topics that have had a name in a range of rounds.</summary>
+    public static async Task<TopicHistory> ReadAsync(PointHistory points, string name, long first, long last, CancellationToken cancellation)
     {
         // A point may be listed once for each reason.
         IEnumerable<KeptPoint> wanted =
@@ -89,6 +110,8 @@ internal sealed record TopicHistory(PointHistory Points, IReadOnlyList<TopicStat
         return new TopicHistory(points, states, failed.ConvertAll(static reading => reading.Error!));
     }
 
+    public TopicHistory Of(Guid id) => this with { States = [.. States.Where(state => state.Topic.Id == id)] };
+
     private static async Task<Reading> ReadAsync(PointHistory points, KeptPoint kept, string name)
     {
         RestorePoint point;
@@ -108,8 +131,6 @@ internal sealed record TopicHistory(PointHistory Points, IReadOnlyList<TopicStat
             : new TopicState(kept, topic, TopicLimits.Of(topic, point.Cluster.DefaultRetention), copies);
         return new Reading(kept.Round, state, Error: null);
     }
-
-    private TopicHistory Of(Guid id) => this with { States = [.. States.Where(state => state.Topic.Id == id)] };
 
     private sealed record Reading(long Round, TopicState? State, string? Error);
 }

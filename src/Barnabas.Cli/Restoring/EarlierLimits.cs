@@ -1,0 +1,65 @@
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Restoring;
+using Barnabas.Client.Administration.Configs;
+using Barnabas.Operations.Settings;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary>The limits that a topic had before they were lowered, and the settings that put them back. Pure.</summary>
+internal sealed class EarlierLimits
+{
+    /// <summary>Producers add to a partition before the next check of retention.</summary>
+    private const double MaxFill = 0.9;
+
+    private readonly TopicState _wanted;
+    private readonly TopicLimits _inherited;
+
+    /// <param name="states">Those of one topic, from before the mistake. Limits that were raised since are the operator's correction.</param>
+    /// <param name="defaults">What topics inherit now, which may itself be the mistake.</param>
+    public EarlierLimits(IReadOnlyList<TopicState> states, SavedRetention? defaults)
+    {
+        TopicState[] own = [.. states.Where(static state => !state.IsIncomplete).DefaultIfEmpty(states[^1])];
+        _wanted = own.Zip(own.Skip(1))
+            .Where(static step => step.First.Limits != step.Second.Limits && !IsLowered(step.First, step.Second))
+            .Select(static step => step.Second)
+            .LastOrDefault(own[0]);
+        _inherited = TopicLimits.Of(_wanted.Topic with { Settings = new Dictionary<string, string>() }, defaults);
+    }
+
+    public TopicLimits Limits => _wanted.Limits;
+
+    public Retention Retention => RestoredLimits.RetentionOf(Limits);
+
+    /// <summary>Null if the topic takes the brokers' default.</summary>
+    public string? Policy => Inherits(Retention.Policy, Limits.Policy, _inherited.Policy) ? null : Limits.Policy;
+
+    /// <summary>For the topic that has the mistake, so that it deletes no more.</summary>
+    public IReadOnlyCollection<ConfigAlteration> All => [Time, Size, Change(Retention.Policy, Limits.Policy, _inherited.Policy)];
+
+    private ConfigAlteration Time => Change(Retention.Time, $"{Limits.Ms}", $"{_inherited.Ms}");
+
+    private ConfigAlteration Size => Change(Retention.Size, $"{Limits.Bytes}", $"{_inherited.Bytes}");
+
+    public static bool IsLowered(TopicState before, TopicState after) =>
+        RestoredLimits.RetentionOf(after.Limits).KeepsLessThan(RestoredLimits.RetentionOf(before.Limits));
+
+    /// <summary>
+    /// Separates the limits of time and size that delete no restored record up to a time, from the settings that remain.
+    /// </summary>
+    public (List<ConfigAlteration> Safe, List<string> Remaining) For(RestoredContent content, long untilMs)
+    {
+        (ConfigAlteration Change, string Setting, bool Deletes)[] limits =
+        [
+            (Time, $"{Retention.Time}={Limits.Ms}", untilMs - content.OldestMs >= Retention.MaxAgeMs),
+            (Size, $"{Retention.Size}={Limits.Bytes}", content.MaxPartitionBytes > MaxFill * Retention.MaxBytes),
+        ];
+        return (
+            [.. limits.Where(static limit => !limit.Deletes).Select(static limit => limit.Change)],
+            [.. limits.Where(static limit => limit.Deletes).Select(static limit => limit.Setting)]);
+    }
+
+    private ConfigAlteration Change(string key, string value, string inherited) =>
+        Inherits(key, value, inherited) ? ConfigAlteration.Delete(key) : ConfigAlteration.Set(key, value);
+
+    private bool Inherits(string key, string value, string inherited) => value == inherited && !_wanted.Topic.Settings.ContainsKey(key);
+}

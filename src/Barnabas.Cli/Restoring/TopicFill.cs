@@ -1,0 +1,160 @@
+using System.Collections.Immutable;
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Restoring;
+using Barnabas.Client;
+using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Copying;
+using Barnabas.Client.Errors;
+using Barnabas.Operations.Settings;
+using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
+using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
+using static Barnabas.Broker.Restoring.RestoreWords;
+
+namespace Barnabas.Cli.Restoring;
+
+/// <summary>
+/// Creates a topic, copies a chain into it, and opens it to producers. It can continue the copy of another run, even of one that is
+/// still running, and it never deletes a topic. Used once.
+/// </summary>
+internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain chain)
+{
+    private const string CopyDisable = "remote.log.copy.disable";
+    private const string FollowsTotal = "-2";
+
+    /// <summary>
+    /// While the records are copied, none may expire. A topic that is only compacted would not let its start be moved.
+    /// </summary>
+    private static readonly Dictionary<string, string> WhileCopying = new()
+    {
+        [Retention.Policy] = "delete",
+        [Retention.Size] = "-1",
+        [Retention.Time] = "-1",
+    };
+
+    /// <summary>What the limits of the topic must allow, as far as the chain has been copied.</summary>
+    public RestoredContent Content { get; } = new(chain.Ranges.Partitions.Count);
+
+    private Presenter Results => site.Run.Results;
+
+    /// <summary>Returns null if the cluster has a topic of that name. Ctrl-C must not leave a replaced topic missing.</summary>
+    public async Task<Guid?> CreateAsync(int runningBrokers)
+    {
+        int wanted = chain.First.Topic.Partitions[0].Replicas.Count;
+        int replicas = Math.Min(wanted, runningBrokers);
+        var topic = new NewTopic(site.Name, chain.Ranges.Partitions.Count, (short)replicas)
+        {
+            Configs = AcceptableSettings(chain.First.Topic).SetItems(WhileCopying).SetItem(MirrorSetting.Key, $"{mark}"),
+        };
+        Guid id;
+        try
+        {
+            id = (await site.Admin.CreateTopicsAsync([topic], null, CancellationToken.None).ConfigureAwait(false))[site.Name].EnsureSuccess().Id;
+        }
+        catch (KafkaException failure) when (failure.Code == ErrorCode.TopicAlreadyExists)
+        {
+            return null;
+        }
+        catch (KafkaException failure) when (failure.Code == ErrorCode.InvalidConfig
+            && failure.Message.Contains("Unknown topic config name: barnabas.", StringComparison.Ordinal))
+        {
+            throw new ToolException(
+                $"{site.Name} was not created, because the active controller does not know Barnabas's settings ({failure.Message}). "
+                + "Run this version of Barnabas on the controllers, or restore the topic into another Barnabas cluster.",
+                failure);
+        }
+
+        if (replicas < wanted)
+        {
+            Results.Tell($"{site.Name} gets {Count(replicas, "replica")} instead of {wanted}, because no more brokers are running.");
+        }
+
+        return id;
+    }
+
+    /// <summary>Returns the number of records that this run has copied.</summary>
+    /// <param name="id">The topic that has the mark.</param>
+    /// <param name="groups">Their offsets are set before producers can write.</param>
+    /// <param name="limitsOf">Decides the topic's settings, once all records are known.</param>
+    public async Task<long> RunAsync(Guid id, TopicGroups groups, Func<RestoredContent, IEnumerable<ConfigAlteration>> limitsOf)
+    {
+        var writer = new CopyWriter(site.Admin.Cluster);
+        using var appender = new TopicAppender(site.Run, writer, site.Name, id, mark.Setting, chain.Ranges.Partitions.Count);
+        try
+        {
+            site.Run.Context.Error.WriteLine($"Copying the records into {site.Name}.");
+            await CopyAsync(appender).ConfigureAwait(false);
+            site.Run.Context.Error.WriteLine($"Setting the groups' offsets in {site.Name}.");
+
+            // Both steps go by the topic's name, so neither may follow another run's release.
+            await appender.CatchUpAsync().ConfigureAwait(false);
+            await new GroupRestore(site.Run, site.Admin, site.Name).RunAsync(groups).ConfigureAwait(false);
+            await appender.CatchUpAsync().ConfigureAwait(false);
+            await site.Present.AlterAsync([.. limitsOf(Content), ConfigAlteration.Delete(MirrorSetting.Key)], site.Run.Cancellation)
+                .ConfigureAwait(false);
+        }
+        catch
+        {
+            site.Run.Context.Error.WriteLine(
+                $"{site.Name} is incomplete and refuses producers, unless another command has finished it. {RestoreText.Remedy(site.Name)}");
+            throw;
+        }
+
+        await appender.WaitUntilReleasedAsync().ConfigureAwait(false);
+        return appender.Records;
+    }
+
+    private async Task CopyAsync(TopicAppender appender)
+    {
+        await appender.CatchUpAsync().ConfigureAwait(false);
+
+        // A partition that has been begun keeps its start. Its first records may have left the backup since.
+        List<PartitionReport> unbegun = [.. chain.Ranges.Partitions.Where(one => one.Start > 0 && appender.EndOf(one.Partition) == 0)];
+        unbegun.ForEach(one => appender.SkipTo(one.Partition, one.Start));
+        await appender.FlushAsync().ConfigureAwait(false);
+        var starts = unbegun.ToDictionary(one => new TopicPartition(site.Name, one.Partition), static one => one.Start);
+        (await site.Admin.DeleteRecordsAsync(starts, null, site.Run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+
+        using var progress = new RestoreProgress(site.Run, static offsets => Count(offsets, "offset"));
+        await foreach (var (partition, batch) in chain.ReadCommittedAsync(progress.Show).ConfigureAwait(false))
+        {
+            Content.Add(partition, batch.Length, new RecordBatchHeader(batch.Span).MaxTimestamp);
+            await appender.AppendAsync(partition, batch).ConfigureAwait(false);
+        }
+
+        // The last offsets may be those of markers, or of aborted or lost records, and must not be used again.
+        foreach (PartitionReport one in chain.Ranges.Partitions)
+        {
+            appender.SkipTo(one.Partition, chain.Ranges.EndOf(one.Partition));
+        }
+
+        await appender.FlushAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Replaces the settings that the controller would refuse by others with the same effect.</summary>
+    private ImmutableDictionary<string, string> AcceptableSettings(SavedTopic saved)
+    {
+        var settings = saved.Settings.ToImmutableDictionary();
+        foreach (var (key, value) in saved.Settings)
+        {
+            // Apache Kafka 3.9 may have accepted it.
+            if (TopicConfigurationRules.Validate(new Dictionary<string, string?> { [key] = value }, allowsTiering: true) is { } error)
+            {
+                Results.Tell($"The topic comes back without {key}, which the brokers have ignored. {error}");
+                settings = settings.Remove(key);
+            }
+        }
+
+        // Without uploads, the local limits must equal the total ones, which the copy lifts.
+        if (RestorePlanner.IsTiered(saved) && bool.TryParse(settings.GetValueOrDefault(CopyDisable), out bool isDisabled) && isDisabled)
+        {
+            settings = settings.SetItem("local.retention.bytes", FollowsTotal).SetItem("local.retention.ms", FollowsTotal);
+        }
+
+        return settings;
+    }
+}

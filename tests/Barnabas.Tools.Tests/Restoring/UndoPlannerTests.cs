@@ -1,0 +1,116 @@
+using Barnabas.Broker.Backups;
+using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring;
+using Barnabas.Protocol.Copying;
+
+namespace Barnabas.Tools.Tests.Restoring;
+
+/// <summary>
+/// A history is a list of states such as "A:0-9:30:held=A": the topic, its offsets, its retention in days, and any mark. The points
+/// are numbered from 1, and are a minute apart.
+/// </summary>
+public sealed class UndoPlannerTests
+{
+    private const long Day = 86_400_000;
+    private const long Began = 1000 * Day;
+
+    [Theory]
+    [InlineData("", null, "Nothing")]
+    [InlineData("A:0-5:7 A:0-9:7", "A:0-12:7", "Nothing")]
+    [InlineData("A:0-5:7 A:0-9:30", "A:0-9:30", "Nothing")]
+    [InlineData("A:0-5:7 A:0-9:7", null, "Restore A since 2")]
+    [InlineData("A:0-5:7 B:0-1:7", "B:0-3:7", "Restore A since 1")]
+    [InlineData("A:0-5:7 B:0-1:7", "C:0-3:7", "Restore B since 2")]
+    [InlineData("A:0-0:7", "B:0-3:7", "Nothing")]
+    [InlineData("A:0-5:7 B:0-2:7:filling=A", null, "Restore A since 1")]
+    [InlineData("A:0-5:7 A:0-9:7", "A:9-9:7", "Restore A since 2")]
+    [InlineData("A:0-5:7 A:3-9:7 A:5-9:7", "A:5-9:7", "Restore A since 1")]
+    [InlineData("A:0-5:7 A:0-9:7", "A:0-9:1", "SetLimits A since 2")]
+    [InlineData("A:0-5:7 A:0-9:1", "A:0-9:7", "Nothing")]
+    [InlineData("A:0-5:7 A:0-9:0 A:9-9:0", "A:9-9:30", "Restore A since 1")]
+    [InlineData("A:0-5:7 B:0-5:7", "B:5-5:7", "Restore B since 2")]
+    [InlineData("A:0-5:7", "A:5-5:7:held=A", "Restore A since 77")]
+    [InlineData("A:0-5:7", "B:0-1:7:held=A", "Restore A since 77")]
+    [InlineData("A:0-5:7", "B:0-1:7:filling=A", "Restore A since 77")]
+    [InlineData("A:0-5:7 A:5-5:7:held=A", null, "Restore A since 77")]
+    [InlineData("A:0-5:7 B:0-1:7:held=A", null, "Restore A since 77")]
+    [InlineData("A:0-5:7 B:0-1:7:held=A C:0-5:7", "C:5-5:7", "Restore A since 77")]
+    [InlineData("A:0-5:7:held=A A:0-9:7", null, "Restore A since 2")]
+    public void The_plan_follows_from_the_history_and_the_present_topic(string history, string? present, string expected) =>
+        Assert.Equal(expected, Plan(history, present, isRestored: false, ageMs: 0));
+
+    [Theory]
+    [InlineData("A:0-5:7", "B:0-9:7", "Nothing")]
+    [InlineData("A:5-5:7:held=A B:0-0:-1:filling=A B:3-9:7", "B:3-9:7", "Nothing")]
+    [InlineData("A:5-5:7:held=A B:0-9:7", "B:9-9:7", "Restore B since 2")]
+    public void A_restore_is_not_repeated(string history, string present, string expected) =>
+        Assert.Equal(expected, Plan(history, present, isRestored: true, ageMs: 0));
+
+    [Theory]
+    [InlineData("A:0-5:7 A:3-9:7", "A:5-9:7", 7, "Nothing")]
+    [InlineData("A:0-5:7 A:3-9:7", "A:5-9:7", 6, "Restore A since 1")]
+    [InlineData("A:0-5:7 A:3-9:7", "A:3-9:1", 7, "SetLimits A since 2")]
+    [InlineData("A:0-5:7 A:0-5:1 A:0-9:7", "A:3-9:7", 7, "Nothing")]
+    [InlineData("A:0-5:-1", "A:5-9:-1", 900, "Restore A since 1")]
+    public void Records_that_have_expired_are_no_mistake(string history, string present, int days, string expected) =>
+        Assert.Equal(expected, Plan(history, present, isRestored: false, days * Day));
+
+    [Theory]
+    [InlineData("A:0-5:7 A:0-5:3 A:0-5:1", 7, 0, "")]
+    [InlineData("A:0-5:7 A:0-5:1 A:0-5:30", 30, 0, "")]
+    [InlineData("A:0-5:7 A:0-5:1 A:0-5:3", 3, 2, "")]
+    [InlineData("A:0-5:7 A:0-5:1", 7, 7, "retention.ms=604800000")]
+    public void The_earlier_limit_is_set_unless_it_deletes(string history, int days, int oldestDays, string remaining)
+    {
+        var earlier = new EarlierLimits(StatesOf(history), defaults: null);
+        var content = new RestoredContent(1);
+        content.Add(0, 100, Began - (oldestDays * Day));
+
+        Assert.Equal(days * Day, earlier.Limits.Ms);
+        Assert.Equal(remaining, string.Join(' ', earlier.For(content, Began).Remaining));
+    }
+
+    [Theory]
+    [InlineData("copying:backup/x")]
+    [InlineData("copying:backup/a%2Fb~original/tUhPDcXgTYqq51kyxS8Cjg")]
+    [InlineData("copying:backup/c~since.12~run.7~original/tUhPDcXgTYqq51kyxS8Cjg")]
+    [InlineData("copying:backup/c~point.3/tUhPDcXgTYqq51kyxS8Cjg")]
+    public void A_mark_keeps_its_text(string value) => Assert.Equal(value, $"{RestoreMark.Parse(value)}");
+
+    private static string Plan(string history, string? present, bool isRestored, long ageMs)
+    {
+        TopicState[] states = StatesOf(history);
+        TopicState? live = present is null ? null : StateOf(present, states.Length + 1);
+        TopicState[] own = live is null ? [] : [.. states.Where(state => state.Topic.Id == live.Topic.Id && !state.IsIncomplete), live];
+        Deletion[] deletions =
+        [
+            .. from step in own.Zip(own.Skip(1))
+               where step.Second.Copies[0].Start > step.First.Copies[0].Start
+               select new Deletion(step.First, step.Second, 0) { NewestMs = Began - ageMs, BytesPerOffset = 100 },
+        ];
+        UndoPlan plan = new UndoPlanner("orders", "cluster", states, live).Plan(isRestored, deletions);
+        Assert.Equal(plan.Action == UndoAction.Nothing, plan.Findings.Count == 0);
+        return plan.Mark is { } mark ? $"{plan.Action} {(char)mark.Source.ToByteArray()[0]} since {mark.Since}" : $"{plan.Action}";
+    }
+
+    private static TopicState[] StatesOf(string history) =>
+        [.. history.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static (state, index) => StateOf(state, index + 1))];
+
+    private static TopicState StateOf(string text, long round)
+    {
+        string[] parts = text.Split(':');
+        long[] offsets = [.. parts[1].Split('-').Select(long.Parse)];
+        Dictionary<string, string> settings = new() { ["retention.ms"] = $"{Math.Max(-1, long.Parse(parts[2]) * Day)}" };
+        if (parts is [_, _, _, var mark])
+        {
+            settings[MirrorSetting.Key] = $"{new RestoreMark("cluster", IdOf(mark[^1])) { Since = 77, IsHold = mark[0] == 'h' }}";
+        }
+
+        var topic = new SavedTopic("orders", IdOf(text[0]), settings, [new SavedPartition([1], 0)]);
+        var kept = new KeptPoint("", KeptFor.History, round, Began + (round * 60_000), 0, []);
+        Dictionary<int, LogCopy> copies = new() { [0] = new LogCopy(0, offsets[0], offsets[0], offsets[1]) };
+        return new TopicState(kept, topic, TopicLimits.Of(topic, defaults: null), copies);
+    }
+
+    private static Guid IdOf(char letter) => new(letter, 0, 0, new byte[8]);
+}

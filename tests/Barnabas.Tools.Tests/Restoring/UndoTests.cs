@@ -1,0 +1,169 @@
+using System.Text.Json;
+using Barnabas.Client;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Producing;
+using Barnabas.Tools.Tests.Running;
+using static Barnabas.Tools.Tests.Restoring.UndoBench;
+
+namespace Barnabas.Tools.Tests.Restoring;
+
+/// <summary>What <c>barnabas undo</c> finds, brings back and reports.</summary>
+[Slow]
+public sealed class UndoTests
+{
+    /// <summary>No point comes by itself, so a command that waits for one fails.</summary>
+    private static readonly (string, string) OnlyOnDemand = ("barnabas.remote.storage.backup.interval.ms", "600000");
+
+    /// <summary>Points are thinned out after 60 rounds, and the one before the mistake has to outlast a slow machine.</summary>
+    private static readonly (string, string) EverySecond = ("barnabas.remote.storage.backup.interval.ms", "1000");
+
+    [Theory]
+    [InlineData("undo orders")]
+    [InlineData("restore --topic orders --since start")]
+    public async Task The_preview_and_the_last_lines_name_the_records_that_no_point_has(string command)
+    {
+        await using var site = await LostCluster.StartAsync(1, OnlyOnDemand);
+        await site.WriteAsync(Orders, "a0", "a1");
+        await SaveAsync(site);
+        await site.WriteAsync(Orders, "lost", "lost");
+        await site.DeleteRecordsAsync(before: 4);
+        await site.WriteAsync(Orders, "a4");
+        const string Gap = "orders-0 has a gap: no restore point has offsets 2 to 3.";
+
+        Assert.Contains(Gap, (await RunAsync(site, $"{command} --dry-run")).Succeeded().Lines);
+        string[] lines = (await RunAsync(site, $"{command} --yes")).Succeeded().Lines;
+
+        Assert.Equal(["orders-0 has offsets 0 to 4, except for 2 offsets.", Gap], lines[^2..]);
+        Assert.Equal([(0, "a0"), (1, "a1"), (4, "a4")], await site.ReadAsync(Orders));
+        Assert.Contains("nothing to undo", (await site.UndoAsync()).Succeeded().Out);
+    }
+
+    [Theory]
+    [InlineData("undo orders")]
+    [InlineData("restore --topic orders")]
+    public async Task A_new_topic_with_more_partitions_transactions_and_groups_follows_the_deleted_one(string command)
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 1);
+        await site.WriteAsync(Orders, "a0", "a1", "a2");
+        await site.CommitAsync(1);
+        await site.CommitAsync(2, "stopped");
+        await site.CommitAsync(3, "current");
+        await site.DeleteOrdersAsync();
+        await site.Kafka.CreateTopicAsync("orders", 2);
+        await using var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
+        await payer.InitTransactionsAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "aborted");
+        await payer.AbortTransactionAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "b2");
+        await payer.CommitTransactionAsync();
+        await Poll.UntilAsync("the marker", LostCluster.Bound, async () => await site.EndAsync(Orders) == 4);
+        await site.WriteAsync(new TopicPartition("orders", 1), "c0");
+        await site.CommitAsync(3);
+        await site.CommitAsync(4, "current");
+
+        string said = (await RunAsync(site, $"{command} --yes")).Succeeded().Out;
+
+        Assert.Contains("The deleted topic had 1 partition, and the new one 2.", said);
+        Assert.Contains("barnabas groups seek billing --topic orders --partition 0 --to 1", said);
+        Assert.DoesNotMatch("(stopped|current) may have skipped", said);
+        Assert.Equal([6, 2, 7], [await site.CommittedAsync(), await site.CommittedAsync("stopped"), await site.CommittedAsync("current")]);
+        await site.WriteAsync(Orders, "next");
+        await RunAsync(site, $"{command} --yes");
+        Assert.Equal([(0, "a0"), (1, "a1"), (2, "a2"), (5, "b2"), (7, "next")], await site.ReadAsync(Orders));
+        Assert.Equal([(0, "c0")], await site.ReadAsync(new TopicPartition("orders", 1)));
+    }
+
+    [Fact]
+    public async Task A_deleted_topic_comes_back_once_and_json_has_only_the_result()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.NextPointAsync();
+        Assert.Contains("no topic orders", (await site.UndoAsync()).Failed().Error);
+        await site.WriteAsync(Orders, "a0", "a1");
+        await site.DeleteOrdersAsync();
+
+        JsonElement result = JsonElement.Parse((await site.UndoAsync("--yes --output json")).Succeeded().Out);
+
+        Assert.Equal(2, result[0].GetProperty("end").GetInt64());
+        Assert.Contains("nothing to undo", (await site.UndoAsync()).Succeeded().Out);
+        Assert.Contains("never overwrites", (await RunAsync(site, "restore --topic orders --yes")).Failed().Error);
+        Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(Orders));
+        await site.UntilSetAsync("retention.ms", null);
+    }
+
+    [Fact]
+    public async Task A_limit_that_would_delete_restored_records_stays_lifted()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 1, ("retention.ms", "7200000"), ("internal.segment.bytes", "1024"));
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+
+        // A young first segment keeps the old one behind it until a point has both.
+        await producer.SendAsync(new("orders", 0, now, "young", new string('.', 700)));
+        await producer.SendAsync(new("orders", 0, now - 86_400_000, "old", new string('.', 700)));
+        await producer.SendAsync(new("orders", 0, now, "last", new string('.', 700)));
+        await site.NextPointAsync();
+        await site.DeleteRecordsAsync(before: 1);
+        string said = (await site.UndoAsync()).Succeeded().Out;
+
+        Assert.Contains("  barnabas topics set orders retention.ms=7200000", said);
+        await UndoPageTests.AwaitRetentionAsync(site);
+        Assert.Equal([(0, "young"), (1, "old"), (2, "last")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task Ordinary_retention_is_no_mistake()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 1, ("retention.bytes", "2000"), ("internal.segment.bytes", "1024"));
+        await site.WriteAsync(Orders, "a0", "a1");
+        await site.NextPointAsync();
+        await site.WriteAsync(Orders, "a2", "a3", "a4");
+        await site.UntilPromisedAsync("the expiry", static now => now.GetProperty("partitions")[0].GetProperty("start").GetInt64() >= 2);
+
+        Assert.Contains("nothing to undo", (await site.UndoAsync()).Succeeded().Out);
+    }
+
+    [Fact]
+    public async Task A_limit_that_has_deleted_nothing_is_put_back_without_a_replacement()
+    {
+        await using var site = await LostCluster.StartAsync(1, EverySecond);
+        await site.WriteAsync(Orders, "a0");
+        await site.NextPointAsync();
+        Guid id = site.Kafka.Broker.Image.Topics.Find("orders")!.Id;
+        await site.SetAsync("retention.ms", "3600000");
+
+        Assert.Contains("orders keeps its records forever, as before.", (await site.UndoAsync()).Succeeded().Out);
+
+        await site.UntilSetAsync("retention.ms", null);
+        Assert.Equal(id, site.Kafka.Broker.Image.Topics.Find("orders")!.Id);
+        Assert.Contains("nothing to undo", (await site.UndoAsync()).Succeeded().Out);
+    }
+
+    [Fact]
+    public async Task A_retention_that_still_deletes_is_corrected()
+    {
+        await using var site = await LostCluster.StartAsync(1, EverySecond);
+        await site.WriteAsync(Orders, "a0", "a1");
+        await site.NextPointAsync();
+        await site.SetAsync("retention.ms", "1");
+        await site.UntilPromisedAsync("the expiry", static now => now.GetProperty("partitions")[0].GetProperty("start").GetInt64() == 2);
+
+        (await site.UndoAsync()).Succeeded();
+
+        await UndoPageTests.AwaitRetentionAsync(site);
+        Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(Orders));
+        await site.UntilSetAsync("retention.ms", null);
+    }
+
+    private static Task SaveAsync(LostCluster site) => Poll.UntilAsync("a restore point", LostCluster.Bound, async () =>
+        await Operations.Topics.RestorePoints.SaveAsync((AdminClient)site.Kafka.Admin, "orders", LostCluster.Bound, TimeProvider.System, default)
+            is { IsSaved: true, IsConsistent: true });
+
+    private static Task<ToolResult> RunAsync(LostCluster site, string command) =>
+        UndoPageTests.RunAsync(site, $"{command} --config config/server.properties");
+}
