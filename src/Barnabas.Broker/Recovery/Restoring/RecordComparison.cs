@@ -1,5 +1,4 @@
 using Barnabas.Protocol.Records;
-using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Restoring;
 

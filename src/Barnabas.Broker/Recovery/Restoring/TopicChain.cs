@@ -1,4 +1,3 @@
-using Barnabas.Broker.Backups;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Layout;
 
