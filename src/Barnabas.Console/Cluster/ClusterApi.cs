@@ -1,3 +1,4 @@
+using Barnabas.Client.Administration;
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
 using Barnabas.Operations.Topics;
@@ -41,6 +42,8 @@ internal static class ClusterApi
                 ["lastHeard"] = StatusField.TimeOf(voter.LastFetchTimestamp),
             }),
             ["brokers"] = BrokersOf(survey, status),
+            ["mayDescribe"] = survey.ClusterRights.Allow(AclOperation.Describe),
+            ["mayDrain"] = survey.ClusterRights.Allow(AclOperation.Alter),
             ["troubles"] = status.Troubles,
             ["job"] = jobs.StatusFor(call.Session),
             ["moves"] = status.Controller.Moves.Select(pair => Progress(pair.Key, pair.Value, survey.Find(pair.Key.Topic, pair.Key.Index))),

@@ -35,7 +35,10 @@ internal static class QueueApi
     public static async Task<object> DescribeAsync(ApiCall call, ConsumerGroupDescription share, TimeProvider time)
     {
         var asking = AskLeadersAsync(call, share.GroupId);
-        var naming = DeadLetterSetting.FindAsync(call.Admin, share.GroupId, BrokerCalls.RequestTimeout, call.Aborted);
+        var naming = call.Session.Brokers.Refusals.CallAsync(
+            $"group {share.GroupId}",
+            () => DeadLetterSetting.FindAsync(call.Admin, share.GroupId, BrokerCalls.RequestTimeout, call.Aborted),
+            static setting => setting.Topic is null);
         var listing = call.Admin.ListShareGroupOffsetsAsync(share.GroupId, null, null, call.Aborted);
         await Task.WhenAll(asking, naming, listing);
         var ((report, notes), deadLetters, offsets) = (await asking, await naming, await listing);

@@ -45,6 +45,10 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     /// </summary>
     public AdminClient ForController => _forController.Value;
 
+    public RefusalCache Refusals { get; } = new(options.Time);
+
+    public RightsLookup Rights => new(this, lacksAuthorizer: own?.Answers(ApiKey.Metadata) == true);
+
     public Task ConnectAsync() => WithTimeoutAsync(cancellation => _cluster.RequireBrokersAsync(cancellation).AsTask());
 
     /// <summary>The caller disposes the response.</summary>
@@ -76,6 +80,9 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     }
 
     public Task<bool> OffersAsync(ApiKey api) => WithTimeoutAsync(async cancellation => (await _cluster.VersionsAsync(await NearestAsync(), cancellation)).Find(api) is not null);
+
+    public Task<short> VersionAsync(int broker, ApiKey api) =>
+        ReachAsync(_cluster, broker, async cancellation => (await _cluster.VersionsAsync(broker, cancellation)).Choose(api));
 
     /// <summary>Asks one broker, which asks the others. Returns null if it runs Apache Kafka.</summary>
     public async Task<HistoryReport?> HistoryAsync(HistoryQuery query)
@@ -209,9 +216,6 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
             _ => time,
         };
     }
-
-    private Task<short> VersionAsync(int broker, ApiKey api) =>
-        ReachAsync(_cluster, broker, async cancellation => (await _cluster.VersionsAsync(broker, cancellation)).Choose(api));
 
     private Task<T> ReachAsync<T>(ClusterClient cluster, int broker, Func<CancellationToken, Task<T>> call) => WithTimeoutAsync(async cancellation =>
     {

@@ -52,7 +52,7 @@ internal sealed class OwnerSession(Session session, SessionStatus status, string
             : throw new Refusal("This console holds credentials. Open the address that it has printed, with its token.", HttpStatusCode.Forbidden);
     }
 
-    public override void Prefetch(HttpContext http) => session.Surveys.Prefetch();
+    public override void Prefetch(HttpContext http) => session.Prefetch();
 
     public override Task<SessionStatus> ServeAsync(HttpContext http) => Task.FromResult(status);
 

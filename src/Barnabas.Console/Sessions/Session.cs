@@ -60,6 +60,13 @@ internal sealed class Session : IAsyncDisposable
 
     public bool HasEnded { get; private set; }
 
+    /// <summary>A browser is loading the app. Users reload to see a permission that they have just been given.</summary>
+    public void Prefetch()
+    {
+        Brokers.Refusals.Clear();
+        Surveys.Prefetch();
+    }
+
     /// <summary>It has connections of its own, so it may outlive the session. The caller disposes it.</summary>
     public BalanceWork OpenBalancer(CancellationToken cancellation) => new(Options, Options.Time, RandomFactory.New(), cancellation);
 

@@ -88,7 +88,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
     public Session Require(HttpContext http, ConsoleListener listener) =>
         Find(http, listener) ?? throw new Refusal("Sign in first.", HttpStatusCode.Unauthorized);
 
-    public void Prefetch(HttpContext http, ConsoleListener listener) => Find(http, listener)?.Surveys.Prefetch();
+    public void Prefetch(HttpContext http, ConsoleListener listener) => Find(http, listener)?.Prefetch();
 
     public async ValueTask DisposeAsync()
     {
@@ -161,7 +161,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
         await (evicted?.DisposeAsync() ?? default);
         http.Response.Cookies.Append(CookieOf(http, listener), token, cookie);
         // The page that follows needs it.
-        session.Surveys.Prefetch();
+        session.Prefetch();
     }
 
     /// <summary>A broker checks the password. Few logins run at once, because each costs this node a SCRAM hash.</summary>

@@ -26,8 +26,8 @@ internal static class SubjectApi
         return new Fields
         {
             ["subjects"] = all.Union(live).Select(name => new Fields { ["name"] = name, ["isDeleted"] = !live.Contains(name) }),
-            ["level"] = (await registry.FindAsync<Settings>("/config"))?.CompatibilityLevel,
-            ["mode"] = (await registry.FindAsync<Settings>("/mode"))?.Mode,
+            ["level"] = (await registry.FindSettingAsync<Settings>("/config"))?.CompatibilityLevel,
+            ["mode"] = (await registry.FindSettingAsync<Settings>("/mode"))?.Mode,
         };
     }
 
@@ -65,8 +65,8 @@ internal static class SubjectApi
         string subject = UserRegistry.Segment(call["subject"]);
         int[] live = await registry.FindAsync<int[]>($"/subjects/{subject}/versions") ?? [];
         int[] all = await registry.GetAsync<int[]>($"/subjects/{subject}/versions?deleted=true");
-        var config = await registry.FindAsync<Settings>($"/config/{subject}");
-        string? level = config?.CompatibilityLevel, mode = (await registry.FindAsync<Settings>($"/mode/{subject}"))?.Mode;
+        var config = await registry.FindSettingAsync<Settings>($"/config/{subject}");
+        string? level = config?.CompatibilityLevel, mode = (await registry.FindSettingAsync<Settings>($"/mode/{subject}"))?.Mode;
         return new Fields
         {
             ["versions"] = all.Union(live).Order().Select(version => new Fields
@@ -84,7 +84,7 @@ internal static class SubjectApi
             ["topic"] = await TopicOfAsync(call, call["subject"]),
         };
 
-        Task<Settings?> InheritedAsync(string path) => registry.FindAsync<Settings>($"/{path}/{subject}?defaultToGlobal=true");
+        Task<Settings?> InheritedAsync(string path) => registry.FindSettingAsync<Settings>($"/{path}/{subject}?defaultToGlobal=true");
     }
 
     public static async Task<object> DescribeVersionAsync(ApiCall call)

@@ -20,7 +20,15 @@ internal sealed class UserRegistry(ApiCall call)
 
     /// <summary>Null if there is no such thing, or if the user may not see it.</summary>
     public async Task<T?> FindAsync<T>(string target)
-        where T : class => await CallAsync("GET", target, null) is { Status: not (403 or 404) } response ? Read<T>(response) : null;
+        where T : class => Found<T>(await CallAsync("GET", target, null));
+
+    /// <summary>The same for a level or a mode, which many users who may see the subjects are refused.</summary>
+    public async Task<T?> FindSettingAsync<T>(string target)
+        where T : class => Found<T>(await call.Session.Brokers.Refusals.CallAsync(
+            $"registry {target}", () => CallAsync("GET", target, null), static response => response.Status == 403));
+
+    private static T? Found<T>(RegistryResponse response)
+        where T : class => response.Status is 403 or 404 ? null : Read<T>(response);
 
     private static T Read<T>(RegistryResponse response)
     {

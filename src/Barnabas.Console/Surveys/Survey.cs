@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Barnabas.Client.Administration;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
@@ -23,6 +24,8 @@ internal sealed class Survey
     /// <summary>Meaningful only in ZooKeeper mode: a cluster with a quorum names any broker.</summary>
     public int? Controller { get; private set; }
 
+    public Rights ClusterRights { get; private set; }
+
     public Dictionary<int, BrokerFacts> Brokers { get; private set; } = [];
 
     public GroupSurvey Groups { get; }
@@ -41,12 +44,18 @@ internal sealed class Survey
     /// <summary>Runs a round. Rates are taken over <paramref name="interval"/>, the time since the previous round began.</summary>
     public async Task UpdateAsync(TimeSpan interval)
     {
-        var brokers = Apply(await _calls.MetadataAsync(null));
-        await AskEachAsync(brokers, AskSizesAsync);
+        var describing = _calls.MetadataAsync(null);
+        var checking = _calls.Rights.OnClusterAsync();
+        await Task.WhenAll(describing, checking);
+        var brokers = Apply(await describing);
+        ClusterRights = await checking;
+        bool mayDescribe = ClusterRights.Allow(AclOperation.Describe);
+        await AskEachAsync(mayDescribe ? brokers : [], AskSizesAsync);
         await AskEachAsync(brokers, AskBoundsAsync);
         Brokers = brokers.ToDictionary(static broker => broker.Id);
         ForgetUntold();
-        await MoveSurvey.MarkAsync(_calls, brokers.Find(broker => broker.Id == Controller), [.. Partitions.Where(static partition => partition.OutOfSync is not [])]);
+        BrokerFacts? controller = mayDescribe ? brokers.Find(broker => broker.Id == Controller) : null;
+        await MoveSurvey.MarkAsync(_calls, controller, [.. Partitions.Where(static partition => partition.OutOfSync is not [])]);
         await AskEachAsync(brokers, broker => Groups.AskAsync(broker.Id));
         Groups.EndRound(brokers.Exists(static broker => broker.Fault is not null) || Find("__consumer_offsets")?.Partitions.Any(static partition => partition.Leader < 0) == true);
         foreach (var topic in Topics)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
@@ -37,7 +38,13 @@ internal static class TopicApi
         var survey = await call.SurveyAsync();
         var topic = survey.Find(call["topic"]) ?? throw new Refusal($"There is no topic {call["topic"]} that you may see.", HttpStatusCode.NotFound);
         TopicStorage? storage = null;
-        string? error = await BrokerCalls.TryAsync(async () => storage = (await StorageOfAsync(call, [topic.Name])).GetValueOrDefault(topic.Name));
+        Dictionary<string, Rights> known = [];
+        string? error = await BrokerCalls.TryAsync(async () =>
+        {
+            known = await call.Session.Brokers.Rights.OnTopicsAsync([topic.Name]);
+            storage = (await StorageOfAsync(call, [topic.Name], known)).GetValueOrDefault(topic.Name);
+        });
+        Rights rights = known.GetValueOrDefault(topic.Name);
         var tiers = storage?.IsTiered == true ? await PartitionTiers.OfAsync(call.Session.Brokers, topic.Partitions) : null;
         var held = await new LogBoundsLookup(call.Admin, LogBoundsLookup.ShortTimeout, call.Aborted)
             .HeldAsync(await call.Session.Brokers.LogsAsync(topic.Partitions), time.GetUtcNow().ToUnixTimeMilliseconds());
@@ -53,6 +60,12 @@ internal static class TopicApi
             ["cleanupPolicy"] = storage?.CleanupPolicy,
             ["retention"] = storage?.Retention?.ToString(),
             ["copy"] = storage?.IsCopy == true ? (await TopicCopies.DescribeAsync(call, survey, [topic], time))[0] : null,
+            ["isHeldByRestore"] = storage?.Mirror?.SourceCluster == MirrorSetting.Backup,
+            ["mayProduce"] = rights.Allow(AclOperation.Write),
+            ["mayEmpty"] = rights.Allow(AclOperation.Delete),
+
+            // Delete on the cluster is enough too, but brokers do not report it. It comes with All, as Alter does.
+            ["mayDelete"] = rights.Allow(AclOperation.Delete) || survey.ClusterRights.Allow(AclOperation.Alter),
             ["partitions"] = topic.Partitions,
             ["tiers"] = tiers,
             ["transactions"] =
@@ -100,11 +113,14 @@ internal static class TopicApi
         TopicEmptying.RunAsync(call.Admin, call["topic"], time, call.Aborted);
 
     /// <summary>Leaves out the topics whose configuration the user may not see.</summary>
-    private static async Task<Dictionary<string, TopicStorage>> StorageOfAsync(ApiCall call, IEnumerable<string> topics)
+    private static async Task<Dictionary<string, TopicStorage>> StorageOfAsync(
+        ApiCall call, IEnumerable<string> topics, Dictionary<string, Rights>? rights = null)
     {
+        rights ??= await call.Session.Brokers.Rights.OnTopicsAsync(topics);
+        var visible = topics.Where(topic => rights.GetValueOrDefault(topic).Allow(AclOperation.DescribeConfigs));
         Dictionary<string, TopicStorage> found = [];
         int broker = await call.Session.Brokers.NearestAsync();
-        foreach (string[] chunk in topics.Chunk(BrokerCalls.ItemsPerRequest))
+        foreach (string[] chunk in visible.Chunk(BrokerCalls.ItemsPerRequest))
         {
             var request = new DescribeConfigsRequest();
             foreach (string topic in chunk)
@@ -120,7 +136,7 @@ internal static class TopicApi
                     found[result.ResourceName] = new TopicStorage(
                         policy.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
                         bool.TryParse(ValueOf(Retention.Tiering), out bool isTiered) && isTiered,
-                        MirrorSetting.Parse(ValueOf(MirrorSetting.Key)) is not null,
+                        MirrorSetting.Parse(ValueOf(MirrorSetting.Key)),
                         ValueOf(Retention.Time) is null ? null : Retention.Of(key => ValueOf(key) ?? "-1"));
                 }
             }
@@ -139,7 +155,10 @@ internal static class TopicApi
     }
 
     /// <summary>How a topic keeps its records.</summary>
-    private sealed record TopicStorage(string[] CleanupPolicy, bool IsTiered, bool IsCopy, Retention? Retention);
+    private sealed record TopicStorage(string[] CleanupPolicy, bool IsTiered, MirrorSetting? Mirror, Retention? Retention)
+    {
+        public bool IsCopy => Mirror is not null;
+    }
 
     internal sealed record Creation(int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Config = null);
 }

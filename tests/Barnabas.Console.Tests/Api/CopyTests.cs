@@ -28,4 +28,14 @@ public sealed class CopyTests
         Assert.InRange((long)(await site.CallAsync("GET topic?topic=copied"))["copy"]!["ageMs"]!, 3_600_000, 7_200_000);
         Assert.Null((await site.CallAsync("GET topic?topic=moved"))["copy"]);
     }
+
+    [Theory]
+    [InlineData("copying:backup/here", true)]
+    [InlineData("copying:backup-site/here", false)]
+    public async Task A_restore_is_told_from_a_mirror(string setting, bool isRestore)
+    {
+        await using var site = await Site.StartAsync();
+        await site.Cluster.CreateTopicAsync("held", 1, (MirrorSetting.Key, setting));
+        Assert.Equal(isRestore, (bool?)(await site.CallAsync("GET topic?topic=held"))["isHeldByRestore"]);
+    }
 }
