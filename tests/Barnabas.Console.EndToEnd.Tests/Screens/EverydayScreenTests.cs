@@ -45,7 +45,62 @@ public sealed class EverydayScreenTests(ShopInBrowser shop)
         await tab.SeeAsync("Partition 0, offset 11");
         await tab.PressAsync("Previous");
         await tab.SeeAsync("order-10");
+        await tab.Page.Keyboard.PressAsync("ArrowLeft");
+        await tab.Page.Keyboard.PressAsync("ArrowRight");
+        await tab.SeeAsync("order-11");
+        await tab.Page.Keyboard.PressAsync("ArrowLeft");
+        await tab.SeeAsync("order-10");
         await tab.ConfirmAsync("Close");
+    }
+
+    [Fact]
+    public async Task A_records_link_opens_it_or_says_that_it_is_gone()
+    {
+        await shop.Site.FillAsync("invitations", 2, 8, Shop.Order);
+        var tab = await shop.OpenAsync("topic?topic=invitations&filter=order-5");
+        await tab.PressAsync("Open offset 2 of partition 1");
+        await tab.PressAsync("Copy link");
+        await tab.SeeAsync("Copied the link.");
+        string link = (await tab.Page.EvaluateAsync<string>("navigator.clipboard.readText()")).Replace($"{shop.Site.Url}/#/", "");
+
+        await tab.LoadAsync(shop.Site.Url, link);
+        await tab.Page.ReloadAsync();
+        await tab.SeeAsync("Partition 1, offset 2");
+        await tab.SeeAsync("\"id\": 5");
+        await tab.ConfirmAsync("Close");
+        Assert.DoesNotContain("record=", await tab.Page.EvaluateAsync<string>("location.hash"));
+
+        await shop.Site.CallAsync("DELETE topic/records?topic=invitations");
+        await tab.LoadAsync(shop.Site.Url, link);
+        await tab.SeeAsync("Partition 1 has no record at offset 2.");
+        await shop.Site.CallAsync("DELETE topic?topic=invitations");
+    }
+
+    [Fact]
+    public async Task On_a_phone_records_begin_high_and_the_value_has_more_room_than_the_headers()
+    {
+        await shop.Site.FillAsync("traced", 1, 3, static number => Shop.Order(number) with
+        {
+            Headers = new Headers().Add("traceparent", $"00-{new string('a', 32)}-{new string('b', 16)}-01").Add("source", "web"),
+        });
+        var tab = await shop.OpenAsync("topic?topic=traced");
+        await tab.SeeAsync("order-2");
+        await tab.InspectAsync("records-traced");
+        await tab.TurnIntoPhoneAsync();
+        await tab.SeeAsync("Key and value");
+
+        // With a wide font, the buttons and the figures each take another line.
+        Assert.InRange((await tab.Page.Locator("tbody").BoundingBoxAsync())!.Y, 0, 500);
+        var value = await tab.Page.Locator(".stacked > div + div").First.BoundingBoxAsync();
+        var headers = await tab.Page.Locator(".below code").First.BoundingBoxAsync();
+        Assert.InRange(value!.Height, 2 * headers!.Height, 4 * headers.Height);
+
+        await tab.MissAsync("Download JSON");
+        await tab.PressAsync("Options");
+        await tab.ChooseAsync("Show", "Oldest first");
+        await tab.SeeAsync("Download JSON");
+        await tab.SeeAsync("Key and value 0 order-0");
+        await shop.Site.CallAsync("DELETE topic?topic=traced");
     }
 
     [Fact]
@@ -107,6 +162,31 @@ public sealed class EverydayScreenTests(ShopInBrowser shop)
     }
 
     [Theory]
+    [InlineData(3, "5 minutes ago", 1)]
+    [InlineData(450, "15 minutes ago", 50)]
+    [InlineData(2700, "1 hour ago", 75)]
+    public async Task A_chart_gives_its_readings_their_share_of_the_time_axis(int seconds, string start, int percent)
+    {
+        var tab = await shop.OpenAsync("nowhere");
+        JsonNode group = await shop.Site.CallAsync("GET group?group=ledger");
+        await tab.Page.EvaluateAsync(
+            "at => sessionStorage.setItem('charts', JSON.stringify([['lag ledger', [{ at, value: 7 }]]]))",
+            (double)group["time"]! - (1000 * seconds));
+        var response = new RouteFulfillOptions { Body = group.ToJsonString(), ContentType = "application/json" };
+        await tab.Page.RouteAsync("**/api/group?*", route => route.FulfillAsync(response));
+        try
+        {
+            await tab.LoadAsync(shop.Site.Url, "group?group=ledger");
+            await tab.SeeAsync(start);
+            Assert.Equal(percent, await tab.Page.Locator("polyline").EvaluateAsync<int>("line => Math.round(line.getBBox().width)"));
+        }
+        finally
+        {
+            await tab.Page.UnrouteAllAsync();
+        }
+    }
+
+    [Theory]
     [InlineData(700)]
     [InlineData(860)]
     public async Task A_groups_lag_is_drawn_at_once_and_stays_in_view(int width)
@@ -117,7 +197,7 @@ public sealed class EverydayScreenTests(ShopInBrowser shop)
         var tab = await shop.OpenAsync($"group?group=depot-{width}");
         await tab.Page.SetViewportSizeAsync(width, 900);
 
-        Assert.Equal(100, await tab.Page.Locator("polyline").EvaluateAsync<int>("line => line.getBBox().width"));
+        Assert.Equal(100, await tab.Page.Locator("figure path").EvaluateAsync<int>("dot => dot.getBBox().x"));
         Assert.True(await tab.Page.Locator(".table").EvaluateAsync<bool>("box => box.scrollWidth <= box.clientWidth"));
         await shop.Site.CallAsync($"DELETE group?group=depot-{width}");
         await shop.Site.CallAsync($"DELETE topic?topic={topic}");

@@ -97,6 +97,18 @@ public sealed class GroupScreenTests(ShopInBrowser shop)
     }
 
     [Fact]
+    public async Task A_group_without_members_is_stopped_and_not_stuck()
+    {
+        var tab = await shop.OpenAsync("group?group=billing");
+        await tab.SeeAsync("Stopped at 150");
+        await tab.MissAsync("Stuck");
+        await tab.InspectAsync("group-stopped");
+        await tab.LoadAsync(shop.Site.Url, "groups?q=billing");
+        await tab.SeeAsync("Stopped");
+        await tab.MissAsync("Stuck");
+    }
+
+    [Fact]
     public async Task A_reset_says_which_partitions_it_cannot_count()
     {
         await shop.Site.FillAsync("letters", 2, 20, Shop.Order);

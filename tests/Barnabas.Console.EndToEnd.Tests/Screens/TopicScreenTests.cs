@@ -93,6 +93,19 @@ public sealed class TopicScreenTests(ShopInBrowser shop)
     }
 
     [Fact]
+    public async Task A_topic_that_a_restore_holds_names_the_command_that_ends_that()
+    {
+        await using var site = await Site.StartAsync();
+        await site.Cluster.CreateTopicAsync("orders", 1, ("barnabas.mirror", "copying:backup/here"));
+        var tab = await shop.OpenAsync("topic?topic=orders", site);
+        await tab.SeeAsync("A restore holds this topic");
+        await tab.SeeAsync("finish it with barnabas undo orders --config FILE, or add --cancel");
+        await tab.MissAsync("is a copy");
+        await tab.MissAsync("Produce a record");
+        await tab.InspectAsync("restoring");
+    }
+
+    [Fact]
     public async Task A_topic_is_emptied_unless_it_is_only_compacted()
     {
         await shop.Site.FillAsync("prices", 2, 8, Shop.Order);

@@ -51,6 +51,9 @@ interface Description {
     controller: Figure;
     voters: Voter[] | null;
     brokers: Broker[];
+    /** True if the user's rights are unknown. */
+    mayDescribe: boolean;
+    mayDrain: boolean;
     troubles: Trouble[];
     moves: Move[];
     job: Job | null;
@@ -89,6 +92,8 @@ export function Cluster() {
                     controller,
                     voters,
                     brokers,
+                    mayDescribe,
+                    mayDrain,
                     troubles,
                     moves,
                     job,
@@ -124,12 +129,12 @@ export function Cluster() {
                             }}
                         />
                         <div class="charts">
-                            <Traffic title="Traffic in" direction="bytesIn" time={time} traffic={traffic} />
-                            <Traffic title="Traffic out" direction="bytesOut" time={time} traffic={traffic} />
+                            <Traffic title="Traffic in" direction="bytesIn" isPermitted={mayDescribe} time={time} traffic={traffic} />
+                            <Traffic title="Traffic out" direction="bytesOut" isPermitted={mayDescribe} time={time} traffic={traffic} />
                             <DiskUse brokers={brokers} />
                             <MostLag groups={lagging} isComplete={!gaps.length} />
                         </div>
-                        <Brokers brokers={brokers} isOld={lacksController} />
+                        <Brokers brokers={brokers} mayDrain={mayDrain} isOld={lacksController} />
                         {brokers.length > 1 && !lacksController && <Balancing />}
                         {job && <JobStatus job={job} />}
                         {moves.length > 0 && <Moves moves={moves} />}
@@ -144,7 +149,7 @@ export function Cluster() {
     );
 }
 
-const Brokers = ({ brokers, isOld }: { brokers: Broker[]; isOld: boolean }) => (
+const Brokers = ({ brokers, mayDrain, isOld }: { brokers: Broker[]; mayDrain: boolean; isOld: boolean }) => (
     <>
         <h2>Brokers</h2>
         <Table<Broker>
@@ -166,7 +171,7 @@ const Brokers = ({ brokers, isOld }: { brokers: Broker[]; isOld: boolean }) => (
                                 Settings
                             </a>
                         )}
-                        {brokers.length > 1 && replicas > 0 && !isOld && (
+                        {mayDrain && brokers.length > 1 && replicas > 0 && !isOld && (
                             <Opens label={`Drain broker ${id}`} dialog={<Drain broker={id} />}>
                                 Drain
                             </Opens>

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useRef } from "preact/hooks";
-import { ageOf, Stuck, type GroupSummary } from "../groups/groups";
+import { ageOf, hasStopped, Standstill, type GroupSummary } from "../groups/groups";
 import type { Figure } from "../page/api";
 import { Chart, useSamples } from "../page/chart";
 import { link } from "../page/layout";
@@ -31,13 +31,14 @@ function rateOf(before: Reading, now: Reading, direction: Direction) {
 
 const perSecond = (rate: number) => `${bytes(rate)}/s`;
 
-export function Traffic({ title, direction, ...reading }: Reading & { title: string; direction: Direction }) {
+export function Traffic({ title, direction, isPermitted, ...reading }: Reading & { title: string; direction: Direction; isPermitted: boolean }) {
     const previous = useRef(reading);
     const rate = useMemo(() => rateOf(previous.current, reading, direction), [reading.time]);
     previous.current = reading;
     const samples = useSamples(direction, reading.time, rate);
-    const pending = reading.traffic ? "Measuring…" : "Not every broker reports it";
-    return <Chart title={title} quantity={title} state={rate === null ? pending : perSecond(rate)} samples={samples} format={perSecond} />;
+    const missing = isPermitted ? "Not every broker reports it" : "You lack the Describe permission on the cluster";
+    const pending = reading.traffic ? "Measuring…" : missing;
+    return <Chart title={title} quantity={title} state={rate === null ? pending : perSecond(rate)} samples={samples} now={reading.time} format={perSecond} />;
 }
 
 interface Bar {
@@ -85,11 +86,11 @@ export function MostLag({ groups, isComplete }: { groups: Lagging[]; isComplete:
     const bars = groups.map((group): Bar => ({
         name: link("group", group.name),
         share: group.lag / most,
-        tone: group.isStuck ? "warn" : "neutral",
+        tone: group.isStuck && !hasStopped(group) ? "warn" : "neutral",
         text: (
             <>
                 {number(group.lag)}
-                {group.ageMs !== null && ` · ${ageOf(group)} behind`} <Stuck isStuck={group.isStuck} />
+                {group.ageMs !== null && ` · ${ageOf(group)} behind`} <Standstill group={group} />
             </>
         ),
     }));

@@ -16,5 +16,5 @@ export function LagChart({ group, lag, at }: { group: string; lag: Figure; at: n
     const growth = last.value - before.value;
     const unchanged = last.at - samples[0].at < steadyAfterMs ? "Measuring…" : "Steady";
     const trend = growth ? `${growth > 0 ? "Up" : "Down"} ${number(Math.abs(growth))} in ${duration(last.at - before.at)}` : unchanged;
-    return <Chart title="Lag over time" quantity="Lag" state={lag === null ? "Unknown now" : trend} samples={samples} format={number} />;
+    return <Chart title="Lag over time" quantity="Lag" state={lag === null ? "Unknown now" : trend} samples={samples} now={at} format={number} />;
 }

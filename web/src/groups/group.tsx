@@ -8,7 +8,7 @@ import { session } from "../page/session";
 import { amount, minor, Table, text } from "../page/table";
 import { count, number, spaced, total, visible } from "../page/words";
 import { LagChart } from "./chart";
-import { ageOf, LagReason, type Aged } from "./groups";
+import { ageOf, hasStopped, LagReason, type Aged } from "./groups";
 import { Members, topicsOf, type Member } from "./members";
 import { Queue, type QueueDescription } from "./queue";
 import { Reset } from "./reset";
@@ -100,7 +100,7 @@ export function Group() {
                         <Tabs
                             query={{ group }}
                             tabs={{
-                                Offsets: <Offsets offsets={offsets} />,
+                                Offsets: <Offsets offsets={offsets} isStopped={hasStopped({ state })} />,
                                 Members: <Members members={members} />,
                                 Why: session().hasHistory !== false && <Events kind="group" name={group} />,
                             }}
@@ -133,7 +133,7 @@ const DeleteOffsets = ({ group, offsets }: { group: string; offsets: Offset[] })
 
 const recordsFrom = ({ topic, partition }: Offset, offset: number) => href("topic", { topic, partition: `${partition}`, from: "offset", at: `${offset}` });
 
-const Offsets = ({ offsets }: { offsets: Offset[] }) => (
+const Offsets = ({ offsets, isStopped }: { offsets: Offset[]; isStopped: boolean }) => (
     <Table<Offset>
         label="Offsets"
         rows={offsets}
@@ -174,8 +174,12 @@ const Offsets = ({ offsets }: { offsets: Offset[] }) => (
                     <>
                         {ageOf(row)}{" "}
                         {row.stuckAt !== null && (
-                            <a class="badge warn" title="The offset stands still. Show the record that waits" href={recordsFrom(row, row.stuckAt)}>
-                                Stuck at {number(row.stuckAt)}
+                            <a
+                                class={isStopped ? "badge" : "badge warn"}
+                                title={`${isStopped ? "The group has no members" : "The offset stands still"}. Show the record that waits`}
+                                href={recordsFrom(row, row.stuckAt)}
+                            >
+                                {isStopped ? "Stopped" : "Stuck"} at {number(row.stuckAt)}
                             </a>
                         )}
                     </>

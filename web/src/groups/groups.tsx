@@ -47,7 +47,13 @@ const mirrorGroup = "barnabas-mirror";
 export const ageOf = ({ ageMs, mayBeOlder }: Aged) =>
     ageMs === null ? "–" : `${mayBeOlder ? "over " : ""}${duration(Math.max(ageMs - (ageMs % 1000), 1000))}`;
 
-export const Stuck = ({ isStuck }: { isStuck: boolean }) => (isStuck ? <Badge tone="warn">Stuck</Badge> : null);
+export const hasStopped = ({ state }: { state: string }) => state === "Empty";
+
+/** A group without members is not held up by a record. */
+export function Standstill({ group }: { group: GroupSummary }) {
+    if (!group.isStuck) return null;
+    return hasStopped(group) ? <Badge>Stopped</Badge> : <Badge tone="warn">Stuck</Badge>;
+}
 
 const ageColumn: Column<GroupSummary> = {
     title: "Oldest unread",
@@ -55,7 +61,7 @@ const ageColumn: Column<GroupSummary> = {
     order: (group) => group.ageMs ?? -1,
     cell: (group) => (
         <>
-            {ageOf(group)} <Stuck isStuck={group.isStuck} />
+            {ageOf(group)} <Standstill group={group} />
         </>
     ),
 };

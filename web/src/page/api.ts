@@ -26,9 +26,11 @@ export function unreachable(cause?: unknown): never {
     throw new Error("This node cannot be reached.", { cause });
 }
 
+export class Forbidden extends Error {}
+
 export function refused(status: number, message: string): never {
     if (status === 401) dispatchEvent(new Event("signedout"));
-    throw new Error(message);
+    throw status === 403 ? new Forbidden(message) : new Error(message);
 }
 
 export const call = async <T>(method: string, path: string, body?: unknown, signal?: AbortSignal): Promise<T> =>

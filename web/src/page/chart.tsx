@@ -2,9 +2,13 @@ import { useMemo } from "preact/hooks";
 import type { Figure } from "./api";
 import { storageKey } from "./session";
 import { offsetAt, time } from "./time";
+import { duration } from "./words";
 
 const spanMs = 3_600_000,
     mostSeries = 20;
+
+/** The time axis is the first of these that has room for all readings. */
+const axesMs = [300_000, 900_000, spanMs];
 
 export interface Sample {
     at: number;
@@ -29,18 +33,19 @@ interface Props {
     quantity: string;
     state: string;
     samples: Sample[];
+    /** The right end of the time axis. */
+    now: number;
     format: (value: number) => string;
 }
 
-export function Chart({ title, quantity, state, samples, format }: Props) {
+export function Chart({ title, quantity, state, samples, now, format }: Props) {
     const first = samples[0],
         last = samples.at(-1);
     const peak = Math.max(0, ...samples.map((sample) => sample.value));
     const height = (value: number) => 100 - (100 * value) / (peak || 1);
-    // The line always reaches the right edge, so that a single reading shows too.
-    const points =
-        last &&
-        [...samples.map(({ at, value }) => `${(100 * (at - first.at)) / (last.at - first.at || 1)},${height(value)}`), `100,${height(last.value)}`].join(" ");
+    const axisMs = axesMs.find((ms) => !last || now - first.at <= ms) ?? spanMs;
+    const across = (at: number) => 100 - (100 * (now - at)) / axisMs;
+    const points = samples.map(({ at, value }) => `${across(at)},${height(value)}`).join(" ");
     return (
         <figure class="card">
             <figcaption class="row">
@@ -56,13 +61,20 @@ export function Chart({ title, quantity, state, samples, format }: Props) {
                 role="img"
                 aria-label={last ? `${quantity} went from ${format(first.value)} to ${format(last.value)}` : state}
             >
-                {points && <polygon points={`0,100 ${points} 100,100`} />}
-                {points && <polyline points={points} />}
+                {last && (
+                    <>
+                        <polygon points={`${across(first.at)},100 ${points} ${across(last.at)},100`} />
+                        <polyline points={points} />
+                        {/* A dot that the scaling leaves round, so that a single reading shows too. */}
+                        <path d={`M${across(last.at)},${height(last.value)}h0`} />
+                    </>
+                )}
             </svg>
             <div class="row">
-                {[first, last].map((sample) => (
-                    <small>{sample ? `${time(sample.at).slice(11, 19)} ${offsetAt(sample.at)}` : "–"}</small>
-                ))}
+                <small>{duration(axisMs)} ago</small>
+                <small>
+                    {time(now).slice(11, 19)} {offsetAt(now)}
+                </small>
             </div>
         </figure>
     );

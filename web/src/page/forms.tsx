@@ -71,25 +71,27 @@ interface OpensProps extends Parent {
     onlyReads?: boolean;
 }
 
-/** A button that opens a dialog. The dialog lives outside the page, so a refresh cannot change which row it acts on. */
+/** The dialog lives outside the page, so a refresh cannot change which row it acts on. */
+export function openDialog(dialog: VNode, onClose?: () => void) {
+    const host = document.body.appendChild(document.createElement("dialog"));
+    const closed = new AbortController();
+    host.setAttribute("aria-labelledby", "dialog-title");
+    host.onclose = () => {
+        closed.abort();
+        render(null, host);
+        host.remove();
+        onClose?.();
+    };
+    for (const event of ["popstate", "signedout"]) addEventListener(event, () => host.close(), { signal: closed.signal });
+    render(dialog, host);
+    host.showModal();
+}
+
+/** A button that opens a dialog. */
 export function Opens({ dialog, label, style, onlyReads, children }: OpensProps) {
     if (session().isReadOnly && !onlyReads) return null;
-
-    function open() {
-        const host = document.body.appendChild(document.createElement("dialog"));
-        const closed = new AbortController();
-        host.setAttribute("aria-labelledby", "dialog-title");
-        host.onclose = () => {
-            closed.abort();
-            render(null, host);
-            host.remove();
-        };
-        for (const event of ["popstate", "signedout"]) addEventListener(event, () => host.close(), { signal: closed.signal });
-        render(dialog, host);
-        host.showModal();
-    }
     return (
-        <button type="button" class={style} aria-label={label} aria-haspopup="dialog" onClick={open}>
+        <button type="button" class={style} aria-label={label} aria-haspopup="dialog" onClick={() => openDialog(dialog)}>
             {children}
         </button>
     );

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import { call, loaded, messageOf, refused, send, unreachable, type Loaded } from "./api";
+import { call, Forbidden, messageOf, refused, send, unreachable, type Loaded } from "./api";
 
 /** A browser opens six connections to a host, for all its tabs together. Two stay free for other calls. */
 const mostStreams = 4;
@@ -8,6 +8,9 @@ const eventStream = "text/event-stream",
     retryMs = 3000,
     rarelyMs = 30_000,
     longestSilenceMs = 45_000;
+
+/** Each call that is forbidden adds a line to a broker's audit log. */
+const backoffAfter = (failure: unknown) => (failure instanceof Forbidden ? rarelyMs : retryMs);
 
 /** Runs `use` with one of the browser's places for a stream, or without if other tabs hold them all. */
 const withPlace = (use: (hasPlace: boolean) => Promise<void>, place = 0): Promise<unknown> =>
@@ -41,12 +44,16 @@ async function readEvents<T>(response: Response, receive: (data: T) => void) {
 export async function follow<T>(path: string, signal: AbortSignal, report: (news: Loaded<T>) => void, body?: () => unknown) {
     const tell = (news: Loaded<T>) => signal.aborted || report(news);
     while (!signal.aborted) {
+        let delayMs = retryMs;
         await withPlace(async (hasPlace) => {
             const response = await send(body ? "POST" : "GET", path, body?.(), signal, hasPlace ? eventStream : undefined);
             if (response.headers.get("Content-Type")?.startsWith(eventStream)) await readEvents<T>(response, (data) => tell({ data }));
             else tell({ data: await response.json() });
-        }).catch((failure) => tell({ error: messageOf(failure) }));
-        await new Promise((resume) => setTimeout(resume, retryMs));
+        }).catch((failure) => {
+            delayMs = backoffAfter(failure);
+            tell({ error: messageOf(failure) });
+        });
+        await new Promise((resume) => setTimeout(resume, delayMs));
     }
 }
 
@@ -81,10 +88,13 @@ export function useAnswer<T>(path: string | undefined, stamp?: unknown): Loaded<
             const turn = ++latest;
             clearTimeout(timer);
             if (document.hidden || mounted.signal.aborted) return;
-            const news = await loaded(call<T>("GET", path!, undefined, mounted.signal));
+            const { news, delayMs } = await call<T>("GET", path!, undefined, mounted.signal).then(
+                (data) => ({ news: { data }, delayMs: rarelyMs }),
+                (failure) => ({ news: { error: messageOf(failure) }, delayMs: backoffAfter(failure) }),
+            );
             if (turn !== latest || mounted.signal.aborted) return;
             setState((old) => ({ path, data: old.path === path ? old.data : undefined, ...news }));
-            timer = setTimeout(ask, news.error ? retryMs : rarelyMs);
+            timer = setTimeout(ask, delayMs);
         }
         for (const event of ["changed", "visibilitychange"]) addEventListener(event, ask, { signal: mounted.signal });
         ask();

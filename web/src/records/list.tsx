@@ -3,7 +3,7 @@ import { fromHex, toPrintable } from "../formats/bytes";
 import { detect, type Decoders } from "../formats/decode";
 import { Opens } from "../page/forms";
 import { Badge } from "../page/layout";
-import { amount, minor, Table, text, type Column } from "../page/table";
+import { amount, minor, Table, text, usePhone, type Column } from "../page/table";
 import { Offset, time } from "../page/time";
 import { visible } from "../page/words";
 import { coloured } from "./colours";
@@ -79,6 +79,23 @@ export function RecordTable({ topic, records, decoders, empty }: { topic: string
                 </>
             ),
     };
+    const value = ({ record, value }: Row) => (
+        <>
+            {record.transaction && <Badge tone="warn">{record.transaction}</Badge>} {value}
+        </>
+    );
+    const stacked = (row: Row) => (
+        <>
+            <div>{row.key}</div>
+            <div>{value(row)}</div>
+        </>
+    );
+    const content: Column<Row>[] = usePhone()
+        ? [{ title: "Key and value", style: "stacked", cell: stacked }]
+        : [
+              { title: "Key", style: "short", cell: (row) => row.key },
+              { title: "Value", style: "long", cell: value },
+          ];
     return (
         <Table<Row>
             label="Records"
@@ -112,16 +129,7 @@ export function RecordTable({ topic, records, decoders, empty }: { topic: string
                         </Opens>
                     ),
                 },
-                { title: "Key", style: "short", cell: (row) => row.key },
-                {
-                    title: "Value",
-                    style: "long",
-                    cell: ({ record, value }) => (
-                        <>
-                            {record.transaction && <Badge tone="warn">{record.transaction}</Badge>} {value}
-                        </>
-                    ),
-                },
+                ...content,
                 ...(rows.some((row) => row.headerCount) ? [headers] : []),
                 ...(hasFailures ? [text<Row>("Failure", (row) => row.failure ?? "", "prose wide minor")] : []),
             ]}

@@ -18,6 +18,19 @@ import { Produce } from "./produce";
 import { read } from "./reading";
 import { wholeOf, type KafkaRecord, type Part, type SchemaReading } from "./search";
 
+const stepOfKey: Partial<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1 };
+
+const linkTo = (topic: string, { partition, offset }: KafkaRecord) =>
+    new URL(href("topic", { topic, partition: `${partition}`, from: "offset", at: `${offset}`, record: `${offset}` }), location.origin + location.pathname)
+        .href;
+
+/** Resolves to a sentence about the outcome. */
+const copyText = (what: string, text: string) =>
+    navigator.clipboard.writeText(text).then(
+        () => `Copied the ${what}.`,
+        () => "The browser does not allow copying.",
+    );
+
 /** Steps through the records that the list had when the dialog opened. */
 export function RecordDetail({ topic, records, first, decoders }: { topic: string; records: KafkaRecord[]; first: KafkaRecord; decoders: Decoders }) {
     const [at, setAt] = useState(() => records.indexOf(first));
@@ -30,10 +43,24 @@ export function RecordDetail({ topic, records, first, decoders }: { topic: strin
         loaded(wholeOf(topic, preview, closed.signal)).then((news) => closed.signal.aborted || setFetched({ ...news, of: preview }));
         return () => closed.abort();
     }, [preview]);
+    useLayoutEffect(() => {
+        function stepByKey(event: KeyboardEvent) {
+            const by = stepOfKey[event.key],
+                focus = event.target as Element;
+            // A wide table or hex dump needs these keys to scroll.
+            const scrolls = focus.matches("pre, .table") && focus.scrollWidth > focus.clientWidth;
+            if (!by || isResending || scrolls || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;
+            setAt((from) => (records[from + by] ? from + by : from));
+        }
+        addEventListener("keydown", stepByKey);
+        return () => removeEventListener("keydown", stepByKey);
+    }, [isResending]);
+    const [copied, setCopied] = useState<{ of: KafkaRecord; outcome: string }>();
+    const copyLink = async () => setCopied({ of: preview, outcome: await copyText("link", linkTo(topic, preview)) });
 
     // A disabled button would lose the focus at the end of the list.
-    const step = (name: string, to: number) => (
-        <button type="button" aria-disabled={!records[to]} onClick={() => records[to] && setAt(to)}>
+    const step = (name: string, key: string, to: number) => (
+        <button type="button" aria-keyshortcuts={key} aria-disabled={!records[to]} onClick={() => records[to] && setAt(to)}>
             {name}
         </button>
     );
@@ -44,14 +71,18 @@ export function RecordDetail({ topic, records, first, decoders }: { topic: strin
                 <p class="muted">
                     {time(preview.timestamp)} {offsetAt(preview.timestamp)}
                 </p>
-                {step("Previous", at - 1)}
-                {step("Next", at + 1)}
+                {step("Previous", "ArrowLeft", at - 1)}
+                {step("Next", "ArrowRight", at + 1)}
+                <button type="button" onClick={copyLink}>
+                    Copy link
+                </button>
                 {!session().isReadOnly && (
                     <button type="button" disabled={!whole.data} onClick={() => setResending(true)}>
                         Send again
                     </button>
                 )}
             </div>
+            <Notice>{copied?.of === preview && copied.outcome}</Notice>
             <Await resource={whole}>
                 {(record) => (
                     <>
@@ -85,11 +116,7 @@ function Section({ title, part, topic, record, decoders }: { title: string; part
                 <b>{title}</b> <span class="muted">null</span>
             </p>
         );
-    const copy = () =>
-        navigator.clipboard.writeText(visible(text)).then(
-            () => setOutcome(`Copied the ${part}.`),
-            () => setOutcome("The browser does not allow copying."),
-        );
+    const copy = () => copyText(part, visible(text)).then(setOutcome);
     return (
         <>
             <div class="row">

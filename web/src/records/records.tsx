@@ -7,6 +7,7 @@ import { time, timeIn, zone } from "../page/time";
 import { bytes, count, visible } from "../page/words";
 import { csv, json, useDownload } from "./download";
 import { Formats, pastedSchemas, savedFormats } from "./formats";
+import { LinkedRecord } from "./link";
 import { RecordTable } from "./list";
 import type { Produced } from "./produce";
 import { offsetsIn, useSearch } from "./search";
@@ -44,6 +45,10 @@ export function Records({ topic }: { topic: string }) {
     };
     const search = useSearch(topic, query);
     const [produced, setProduced] = useState<Produced>();
+    // Only a phone hides the options. It shows those that narrow the list.
+    const [wantsOptions, setWantsOptions] = useState<boolean>();
+    const showsOptions = wantsOptions ?? (from !== "newest" || until !== undefined || query.partition !== undefined);
+    const optional = showsOptions ? "" : "folded";
     const saving = useDownload(topic, query, search.records, formats, decoders);
 
     useLayoutEffect(() => {
@@ -60,7 +65,7 @@ export function Records({ topic }: { topic: string }) {
     function apply({ from, filter, partition, offset, when, end }: Values) {
         // The field has whole seconds, and the last one counts.
         const until = end && from !== "live" ? String(timeIn(end) + 999) : "";
-        setParameters({ from, filter, partition, until, at: from === "time" && when ? String(timeIn(when)) : from === "offset" ? offset : "" });
+        setParameters({ from, filter, partition, until, record: "", at: from === "time" && when ? String(timeIn(when)) : from === "offset" ? offset : "" });
     }
 
     function submit(values: Values) {
@@ -81,7 +86,7 @@ export function Records({ topic }: { topic: string }) {
     return (
         <>
             <form
-                class="fields"
+                class={`fields query ${optional}`}
                 onSubmit={submitting(submit)}
                 onChange={(event) => event.target instanceof HTMLSelectElement && apply(valuesOf(event.currentTarget))}
             >
@@ -92,6 +97,9 @@ export function Records({ topic }: { topic: string }) {
                 <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={parameter("partition")} />
                 <Field label="Filter" name="filter" type="search" placeholder="Any text, key=order-17 or .total>100" initial={filter} />
                 <button>Search</button>
+                <button type="button" class="unfold" aria-expanded={showsOptions} onClick={() => setWantsOptions(!showsOptions)}>
+                    Options
+                </button>
             </form>
             {search.meaning && (
                 <p class="muted meaning">
@@ -105,7 +113,7 @@ export function Records({ topic }: { topic: string }) {
                 {(search.isBusy || search.isLive) && (
                     <button onClick={search.isBusy ? search.stop : search.resume}>{search.isBusy ? "Pause" : "Resume"}</button>
                 )}
-                <div class="row">
+                <div class={`row ${saving.read === undefined ? optional : ""}`}>
                     <Opens onlyReads dialog={<Formats topic={topic} onSave={setFormats} />}>
                         Formats
                     </Opens>
@@ -138,6 +146,7 @@ export function Records({ topic }: { topic: string }) {
                         (hasPastedSchema ? " A pasted schema serves only this page; filters use the registry." : "")}
             </Notice>
             <Gaps gaps={search.gaps} />
+            <LinkedRecord topic={topic} records={search.records} decoders={decoders} isComplete={!search.isBusy && !search.error && !search.gaps.length} />
             <RecordTable
                 topic={topic}
                 records={search.records}

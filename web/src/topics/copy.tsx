@@ -2,7 +2,7 @@ import type { Figure } from "../page/api";
 import { Badge, Lines } from "../page/layout";
 import { duration } from "../page/words";
 
-/** A topic that only `barnabas mirror` or `barnabas restore` may write to. */
+/** A topic that only `barnabas mirror` may write to. */
 export interface Copy {
     topic: string;
     ageMs: Figure;
@@ -21,6 +21,16 @@ export function CopyBadge({ copy }: { copy: Copy }) {
     const state = copy.hold ? "held" : copy.ageMs === null ? "age unknown" : copy.isFirstCopy ? "incomplete" : `${inSeconds(copy.ageMs)} old`;
     return <Badge tone={toneOf(copy)}>Copy, {state}</Badge>;
 }
+
+export const RestoreNotice = ({ topic }: { topic: string }) => (
+    <div class="notice lines problem warn" role="status">
+        <p>A restore holds this topic, so it refuses producers and may be incomplete.</p>
+        <p>
+            If the restore is no longer running, finish it with <code>barnabas undo {topic} --config FILE</code>, or add <code>--cancel</code> to cancel it.
+            FILE is any broker's configuration file.
+        </p>
+    </div>
+);
 
 export function CopyNotice({ copy }: { copy: Copy | null }) {
     if (!copy) return null;

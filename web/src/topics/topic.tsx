@@ -15,7 +15,7 @@ import { Produce } from "../records/produce";
 import { Records } from "../records/records";
 import { TopicSubjects } from "../subjects/subjects";
 import { Configuration } from "./configuration";
-import { CopyNotice, type Copy } from "./copy";
+import { CopyNotice, RestoreNotice, type Copy } from "./copy";
 import { Delete, Empty, unknownGroups } from "./removal";
 import { rate, records, sizeOf, type TopicSummary } from "./topics";
 
@@ -44,6 +44,11 @@ interface Description {
     /** Continues the name of the topic, as in "keeps 7 days". */
     retention: string | null;
     copy: Copy | null;
+    isHeldByRestore: boolean;
+    /** These are true if the user's rights are unknown. */
+    mayProduce: boolean;
+    mayEmpty: boolean;
+    mayDelete: boolean;
     partitions: Partition[];
     /** Null unless the topic is tiered. */
     tiers: Tiers[] | null;
@@ -59,39 +64,34 @@ export function Topic() {
     // As a key, this makes the list of records start over.
     const [timesEmptied, setTimesEmptied] = useState(0);
     const resource = useResource<Description>(url("topic", { topic }));
+    const changeable = resource.data?.summary.isInternal ? undefined : resource.data;
     return (
         <>
             <Heading title={topic} note={resource.data?.retention}>
-                {resource.data?.summary.isInternal === false && (
-                    <>
-                        <Opens style="quiet" dialog={<Delete topic={resource.data.summary} policy={resource.data.cleanupPolicy} />}>
-                            Delete topic
-                        </Opens>
-                        <Opens
-                            style="quiet"
-                            dialog={
-                                <Empty
-                                    onEmptied={() => setTimesEmptied((times) => times + 1)}
-                                    topic={resource.data.summary}
-                                    policy={resource.data.cleanupPolicy}
-                                />
-                            }
-                        >
-                            Empty topic
-                        </Opens>
-                    </>
+                {changeable?.mayDelete && (
+                    <Opens style="quiet" dialog={<Delete topic={changeable.summary} policy={changeable.cleanupPolicy} />}>
+                        Delete topic
+                    </Opens>
+                )}
+                {changeable?.mayEmpty && (
+                    <Opens
+                        style="quiet"
+                        dialog={<Empty onEmptied={() => setTimesEmptied((times) => times + 1)} topic={changeable.summary} policy={changeable.cleanupPolicy} />}
+                    >
+                        Empty topic
+                    </Opens>
                 )}
                 {resource.data && holdsDeadLetters(topic) && <Opens dialog={<Redrive topic={topic} />}>Redrive</Opens>}
-                {resource.data?.summary.isInternal === false && !resource.data.copy && (
+                {changeable?.mayProduce && !changeable.copy && (
                     <Opens style="primary" dialog={<Produce topic={topic} />}>
                         Produce a record
                     </Opens>
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ summary, cleanupPolicy, copy, partitions, tiers, groups, transactions }) => (
+                {({ summary, cleanupPolicy, copy, isHeldByRestore, partitions, tiers, groups, transactions }) => (
                     <>
-                        <CopyNotice copy={copy} />
+                        {isHeldByRestore ? <RestoreNotice topic={topic} /> : <CopyNotice copy={copy} />}
                         <Lines
                             tone="warn"
                             most={3}
