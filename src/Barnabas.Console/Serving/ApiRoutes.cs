@@ -32,6 +32,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "DELETE /topic" => DeleteAsync(call, TopicApi.DeleteAsync(call, time)),
         "DELETE /topic/records" => DeleteAsync(call, TopicApi.EmptyAsync(call, time)),
         "PUT /topic/partitions" => ChangeAsync(call, TopicApi.GrowAsync),
+        "GET /topic/backup" => TopicBackup.DescribeAsync(call, time),
         "GET /topic/config" => ConfigApi.DescribeTopicAsync(call),
         "POST /topic/config/preview" => ConfigApi.PreviewTopicAsync(call, time),
         "PUT /topic/config" => ChangeAsync(call, ConfigApi.AlterTopicAsync),

@@ -26,7 +26,7 @@ function loss(kind: Props["kind"], { records, topics }: Stake) {
     const where = kind === "broker" ? ` in ${count(topics, "topic")}` : "";
     if (records === null) return `How many records are at stake${where} is unknown, because a leader does not report its offsets or its size.`;
     if (records === 0) return "No record is at stake right now.";
-    return `About ${count(records, "record")}${where} can be deleted at the next cleanup, which cannot be undone.`;
+    return `About ${count(records, "record")}${where} can be deleted at the next cleanup. Only a backup can bring them back.`;
 }
 
 /** Sets or unsets a setting. If that keeps less data, it says how many records are at stake, and asks first. */

@@ -9,6 +9,12 @@ export const parameter = (name: string) => current().searchParams.get(name) ?? "
 
 export const href = (page: string, query: Record<string, string>) => `#/${url(page, query)}`;
 
+/** Unlike a link, leaves an open dialog open. */
+export function showPage(page: string) {
+    history.pushState(null, "", `#/${page}`);
+    dispatchEvent(new Event("hashchange"));
+}
+
 /** Changes parameters without a new entry in the history. Empty ones are dropped. */
 export function setParameters(values: Record<string, string>) {
     const merged = Object.entries({ ...Object.fromEntries(current().searchParams), ...values });

@@ -1,7 +1,10 @@
-import { change, url } from "../page/api";
-import { Dialog, Field } from "../page/forms";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { change, url, type Loaded } from "../page/api";
+import { Dialog, Field, staysOpen } from "../page/forms";
 import { Notice } from "../page/layout";
-import { count } from "../page/words";
+import { useAnswer } from "../page/live";
+import { showPage } from "../page/route";
+import { count, visible } from "../page/words";
 import type { TopicSummary } from "./topics";
 
 interface Props {
@@ -11,13 +14,31 @@ interface Props {
 
 export const unknownGroups = "Which groups read this topic is unknown at the moment.";
 
-function Loss({ topic: { warning, records, groups }, policy }: Props) {
+interface Backup {
+    savesPoint: boolean;
+    clusterHasBackup: boolean;
+}
+
+interface Deletion {
+    /** A sentence, which may end with a command. Null without a backup. */
+    undo?: string | null;
+}
+
+function prospect({ data }: Loaded<Backup>) {
+    if (data?.savesPoint) return "The topic has a backup, so the console first saves a restore point, and then says how to undo this.";
+    return data?.clusterHasBackup === false ? "This cannot be undone." : "This can be undone only if a backup has the topic.";
+}
+
+function Loss({ topic: { name, warning, records, groups }, policy }: Props) {
+    // The cluster's own topics get no advice on undoing.
+    const backup = useAnswer<Backup>(warning ? undefined : url("topic/backup", { topic: name }));
     const what = records === null ? "all its records" : `${records && policy?.includes("compact") !== false ? "up to " : ""}${count(records, "record")}`;
     return (
         <>
             <p>
-                This deletes {what} and cannot be undone. {groups === null ? unknownGroups : groups > 0 && `The topic is read by ${count(groups, "group")}.`}
+                This deletes {what}. {groups === null ? unknownGroups : groups > 0 && `The topic is read by ${count(groups, "group")}.`}
             </p>
+            <p>{prospect(backup)}</p>
             <Notice tone="warn">{warning}</Notice>
         </>
     );
@@ -25,11 +46,39 @@ function Loss({ topic: { warning, records, groups }, policy }: Props) {
 
 const Confirmation = () => <Field label="Type the topic's name to confirm" name="name" />;
 
-export function Delete({ topic, policy }: Props) {
-    async function remove() {
-        await change("DELETE", url("topic", { topic: topic.name }));
-        location.hash = "/topics";
+function Undo({ title, advice }: { title: string; advice: string }) {
+    const [words, command] = visible(advice).split(/(barnabas undo .*)/s);
+    const text = useRef<HTMLParagraphElement>(null);
+    // The button that had the focus is gone.
+    useLayoutEffect(() => text.current!.focus(), []);
+    return (
+        <Dialog title={title}>
+            <p ref={text} tabIndex={-1}>
+                {words}
+            </p>
+            {command && <pre class="command">{command}</pre>}
+        </Dialog>
+    );
+}
+
+/** Returns the advice after a deletion, and what a dialog's action does with the deletion's response. */
+function useAdvice() {
+    const [advice, setAdvice] = useState<Deletion["undo"]>();
+    function show({ undo }: Deletion) {
+        setAdvice(undo);
+        return undo && staysOpen;
     }
+    return [advice, show] as const;
+}
+
+export function Delete({ topic, policy }: Props) {
+    const [advice, show] = useAdvice();
+    async function remove() {
+        const deletion = await change<Deletion>("DELETE", url("topic", { topic: topic.name }));
+        showPage("topics");
+        return show(deletion);
+    }
+    if (advice) return <Undo title={`Deleted ${topic.name}`} advice={advice} />;
     return (
         <Dialog title={`Delete ${topic.name}?`} action="Delete" isDangerous isReady={({ name }) => name === topic.name} submit={remove}>
             <Loss topic={topic} policy={policy} />
@@ -39,6 +88,8 @@ export function Delete({ topic, policy }: Props) {
 }
 
 export function Empty({ topic, policy, onEmptied }: Props & { onEmptied: () => void }) {
+    const [advice, show] = useAdvice();
+    if (advice) return <Undo title={`Emptied ${topic.name}`} advice={advice} />;
     if (policy?.includes("delete") === false)
         return (
             <Dialog title={`${topic.name} cannot be emptied`}>
@@ -52,7 +103,10 @@ export function Empty({ topic, policy, onEmptied }: Props & { onEmptied: () => v
                 </p>
             </Dialog>
         );
-    const empty = () => change("DELETE", url("topic/records", { topic: topic.name })).finally(onEmptied);
+    const empty = () =>
+        change<Deletion>("DELETE", url("topic/records", { topic: topic.name }))
+            .finally(onEmptied)
+            .then(show);
     return (
         <Dialog title={`Empty ${topic.name}?`} action="Empty" isDangerous isReady={({ name }) => name === topic.name} submit={empty}>
             <Loss topic={topic} policy={policy} />
