@@ -71,16 +71,18 @@ export function RecordDetail({ topic, records, first, decoders }: { topic: strin
                 <p class="muted">
                     {time(preview.timestamp)} {offsetAt(preview.timestamp)}
                 </p>
-                {step("Previous", "ArrowLeft", at - 1)}
-                {step("Next", "ArrowRight", at + 1)}
-                <button type="button" onClick={copyLink}>
-                    Copy link
-                </button>
-                {!session().isReadOnly && (
-                    <button type="button" disabled={!whole.data} onClick={() => setResending(true)}>
-                        Send again
+                <div class="row steps">
+                    {step("Previous", "ArrowLeft", at - 1)}
+                    {step("Next", "ArrowRight", at + 1)}
+                    <button type="button" onClick={copyLink}>
+                        Copy link
                     </button>
-                )}
+                    {!session().isReadOnly && (
+                        <button type="button" disabled={!whole.data} onClick={() => setResending(true)}>
+                            Send again
+                        </button>
+                    )}
+                </div>
             </div>
             <Notice>{copied?.of === preview && copied.outcome}</Notice>
             <Await resource={whole}>
