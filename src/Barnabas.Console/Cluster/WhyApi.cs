@@ -4,6 +4,7 @@ using Barnabas.Operations.Status;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Sessions;
 
 namespace Barnabas.WebConsole.Cluster;
 
@@ -26,8 +27,10 @@ internal static class WhyApi
         var report = await call.Session.Brokers.HistoryAsync(query) ?? throw new Refusal("This broker keeps no events. Open the console of a Barnabas broker.");
         Failure.ThrowIf(report.Error, report.Error == ErrorCode.InvalidRequest ? "This broker's release does not keep these events." : null);
         var queues = await QueueEvents.FindAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
+        bool mayHaveGroups = kind == HistoryKind.Group && await MayHaveGroupsAsync(call.Session.Brokers);
         var (lags, gap) = await PresentState.FindAsync(
-            call.Admin, call.StatusAsync, query, places => call.Session.Ages.Watch.LookAsync(places, call.Aborted), time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
+            call.Admin, call.StatusAsync, query, places => call.Session.Ages.Watch.LookAsync(places, call.Aborted),
+            time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted, mayHaveGroups);
         report = await SkipEvents.AddAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);
         return new Fields
         {
@@ -44,4 +47,9 @@ internal static class WhyApi
                 }),
         };
     }
+
+    private static async Task<bool> MayHaveGroupsAsync(BrokerCalls brokers) => await brokers.Refusals.CallAsync(
+        "offsets topic",
+        async () => (await brokers.MetadataAsync(["__consumer_offsets"])).Topics[0].ErrorCode,
+        static error => error == ErrorCode.TopicAuthorizationFailed) != ErrorCode.UnknownTopicOrPartition;
 }

@@ -64,8 +64,8 @@ internal static class TopicApi
             ["mayProduce"] = rights.Allow(AclOperation.Write),
             ["mayEmpty"] = rights.Allow(AclOperation.Delete),
 
-            // Delete on the cluster is enough too, but brokers do not report it. It comes with All, as Alter does.
-            ["mayDelete"] = rights.Allow(AclOperation.Delete) || survey.ClusterRights.Allow(AclOperation.Alter),
+            // Delete on the cluster is enough too, but brokers do not report it. It implies Describe.
+            ["mayDelete"] = rights.Allow(AclOperation.Delete) || survey.ClusterRights.Allow(AclOperation.Describe),
             ["partitions"] = topic.Partitions,
             ["tiers"] = tiers,
             ["transactions"] =

@@ -18,10 +18,16 @@ internal static class LagEvents
 
     /// <summary>Returns the present state as events, and says if it could not be read.</summary>
     public static async Task<(List<HistoryEvent> Events, string? Gap)> FindAsync(
-        IAdminClient admin, HistoryQuery query, AgeLookup findAges, long nowMs, CancellationToken cancellation)
+        IAdminClient admin, HistoryQuery query, AgeLookup findAges, long nowMs, CancellationToken cancellation, bool mayHaveGroups = false)
     {
         try
         {
+            // Looking for a coordinator would create the offsets topic in a cluster that has never had a group.
+            if (query.Kind == HistoryKind.Group && !mayHaveGroups && await LacksOffsetsTopicAsync(admin, cancellation).ConfigureAwait(false))
+            {
+                return ([], null);
+            }
+
             (List<HistoryEvent> events, string? gap) = query.Kind switch
             {
                 HistoryKind.Group => await OfGroupAsync(admin, query.Name, findAges, nowMs, cancellation).ConfigureAwait(false),
@@ -38,17 +44,18 @@ internal static class LagEvents
         }
     }
 
+    /// <summary>Most users may not describe that topic, so brokers log this as a denial.</summary>
+    private static async Task<bool> LacksOffsetsTopicAsync(IAdminClient admin, CancellationToken cancellation)
+    {
+        var options = new DescribeTopicsOptions { Timeout = Timeout };
+        var described = await admin.DescribeTopicsAsync(["__consumer_offsets"], options, cancellation).ConfigureAwait(false);
+        return described.Values.Single().Error?.Code == ErrorCode.UnknownTopicOrPartition;
+    }
+
     private static async Task<(List<HistoryEvent> Events, string? Gap)> OfGroupAsync(
         IAdminClient admin, string name, AgeLookup findAges, long nowMs, CancellationToken cancellation)
     {
-        // Looking for a coordinator would create the offsets topic in a cluster that has never had a group.
         var probe = new DescribeTopicsOptions { Timeout = Timeout };
-        var offsetsTopic = await admin.DescribeTopicsAsync(["__consumer_offsets"], probe, cancellation).ConfigureAwait(false);
-        if (offsetsTopic.Values.Single().Error?.Code == ErrorCode.UnknownTopicOrPartition)
-        {
-            return ([], null);
-        }
-
         var options = new DescribeGroupsOptions { Timeout = Timeout };
         var consumers = (await admin.DescribeConsumerGroupsAsync([name], options, cancellation).ConfigureAwait(false))[name];
         var group = consumers.Error?.Code == ErrorCode.GroupIdNotFound || consumers.Value.State == GroupState.Dead

@@ -8,6 +8,9 @@ namespace Barnabas.Operations.Status;
 /// <summary>What only the active controller knows, read with requests that Apache Kafka answers too. Immutable.</summary>
 internal sealed record ControllerView
 {
+    public static readonly ControllerView Denied =
+        new() { Unchecked = "The quorum and reassignments: you lack the Describe permission on the cluster." };
+
     /// <summary>Null if there is no controller, or the user may not see it.</summary>
     public int? Id { get; init; }
 
@@ -33,8 +36,7 @@ internal sealed record ControllerView
         var response = (await describing.ConfigureAwait(false)).Value;
         return response switch
         {
-            { ErrorCode: ErrorCode.ClusterAuthorizationFailed } =>
-                new ControllerView { Unchecked = "The quorum and reassignments: you lack the Describe permission on the cluster." },
+            { ErrorCode: ErrorCode.ClusterAuthorizationFailed } => Denied,
             { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }] } =>
                 await (listing ?? OfBrokerAsync(calls, broker)).ConfigureAwait(false) with { Id = quorum.LeaderId, Quorum = quorum },
             _ => new ControllerView { IsMissing = true },

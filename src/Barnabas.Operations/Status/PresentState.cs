@@ -11,7 +11,7 @@ internal static class PresentState
     /// <summary>Also says what could not be read.</summary>
     public static async Task<(List<HistoryEvent> Events, string? Gap)> FindAsync(
         IAdminClient admin, Func<Task<ClusterStatus>> check, HistoryQuery query, LagEvents.AgeLookup findAges, long nowMs,
-        CancellationToken cancellation)
+        CancellationToken cancellation, bool mayHaveGroups = false)
     {
         ClusterStatus? status;
         try
@@ -29,7 +29,7 @@ internal static class PresentState
             return ([.. status.EventsOf(query)], "The present offsets are unknown, because there is no controller.");
         }
 
-        var (lags, gap) = await LagEvents.FindAsync(admin, query, findAges, nowMs, cancellation).ConfigureAwait(false);
+        var (lags, gap) = await LagEvents.FindAsync(admin, query, findAges, nowMs, cancellation, mayHaveGroups).ConfigureAwait(false);
         return ([.. lags, .. status?.EventsOf(query) ?? []], gap);
     }
 }

@@ -173,8 +173,10 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         return states;
     }
 
-    /// <summary>A broker sends its report only to a user who may describe the cluster.</summary>
-    private Task<ControllerView> QuorumAsync(int source) => ControllerView.OfQuorumAsync(calls, source, isPermitted: ReportOf(source) is not null);
+    /// <summary>A broker sends its report only to a user who may describe the cluster. Others would only be logged as denied.</summary>
+    private Task<ControllerView> QuorumAsync(int source) => _replies[source].Value is { ErrorCode: ErrorCode.ClusterAuthorizationFailed }
+        ? Task.FromResult(ControllerView.Denied)
+        : ControllerView.OfQuorumAsync(calls, source, isPermitted: ReportOf(source) is not null);
 
     private async Task<ControllerView> ControllerAsync(int source, bool hasQuorum, int inZooKeeperMode, Task<ControllerView>? asking)
     {

@@ -33,11 +33,13 @@ public sealed class RightsTests
         string[] pages =
         [
             "GET topics", "GET topics/compacted", Topic, "GET groups", "GET group?group=billing", "GET subjects",
+            "GET cluster", "GET cluster/problems", "GET why?kind=changes", "GET why?kind=topic&name=orders",
+            "GET why?kind=group&name=billing",
         ];
         await using Site site = await StartAsync(Consumer);
         await RefreshAsync();
         List<string> first = Denials;
-        Assert.InRange(first.Count, 1, 3);
+        Assert.InRange(first.Count, 1, 5);
 
         await RefreshAsync();
         Assert.Equal(first, Denials);
