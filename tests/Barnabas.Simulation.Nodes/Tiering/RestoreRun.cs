@@ -3,6 +3,10 @@ using Barnabas.Broker.Backups;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Restoring;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.History;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.OwnMessages;
+using Barnabas.Protocol.Wire;
 using Barnabas.Simulation.Nodes.Records;
 using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Storage;
@@ -83,6 +87,12 @@ internal sealed class RestoreRun
         var auditing = new Process(_world, 97, "auditor", new Random(_random.Next()));
         PointAuditor auditor = NewAuditor(auditing);
         auditor.Start();
+        if (seed % 2 == 0)
+        {
+            Client demander = _machines.NewClient();
+            demander.Start(() => DemandPointsAsync(demander));
+        }
+
         _operator.Start();
         _store.Start();
         _machines.PlanFault();
@@ -153,6 +163,27 @@ internal sealed class RestoreRun
             foreach (Attempt attempt in _transactions.Ledger.Attempts.Where(static attempt => attempt.IsCommitted))
             {
                 _commitsAtMs.TryAdd(attempt, _observer.NowMs);
+            }
+        }
+    }
+
+    /// <summary>A point that is saved on demand must have all that was acknowledged before the request.</summary>
+    private async Task DemandPointsAsync(Client client)
+    {
+        var logs = Promising().ToArray();
+        long untilMs = client.NowMs + (long)Chaos.TotalMilliseconds;
+        while (client.NowMs < untilMs)
+        {
+            await client.PauseAsync(TimeSpan.FromMilliseconds(500));
+            var (writer, partition) = logs[client.Random.Next(logs.Length)];
+            long owed = writer.AcknowledgedRecords(partition).Select(static record => record.Key + 1).LastOrDefault();
+            var query = new PointQuery { Topic = writer.Topic.Name, TimeoutMs = Client.TimeoutMs / 2 };
+            var request = new DescribeClusterRequest { UnknownTaggedFields = [ExtensionField.Of(ExtensionTags.RestorePoint, query)] };
+            var response = await client.AskAsync<DescribeClusterResponse>(client.AnyNode(), ApiKey.DescribeCluster, request);
+            if (ExtensionField.Find<PointReply>(ExtensionTags.RestorePoint, response?.UnknownTaggedFields)
+                is { Outcome: (sbyte)PointOutcome.Saved } point && point.Ends[partition] < owed)
+            {
+                _world.Fail($"Point {point.Round} ends {query.Topic}-{partition} at {point.Ends[partition]}, but {owed} was acknowledged.");
             }
         }
     }

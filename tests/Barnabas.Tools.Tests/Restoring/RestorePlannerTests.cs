@@ -40,6 +40,23 @@ public sealed class RestorePlannerTests
         Omitted = [],
     };
 
+    /// <summary>The copy has segments up to offset 50 and packs up to 90. A deletion of records may be removing the damaged segment.</summary>
+    [Theory]
+    [InlineData(20, 20, true)]
+    [InlineData(20, 60, false)]
+    [InlineData(56, 20, false)]
+    public void Damaged_segment_counts_only_if_a_point_lacks_offsets_that_it_may_have(long segment, long hole, bool counts)
+    {
+        string key = ObjectKeys.Of(new SegmentKey(new RemotePartition("orders", Orders, 0), segment, IdOf(7), ObjectSuffix.Log));
+        var log = new PlannedLog(Orders, 0, 0, 50, []) { Packed = new LogCopy(1, 0, 50, 90) };
+        var report = new PartitionReport("orders", 0, true, 0, 90, [new Hole(hole, hole + 10)], 10);
+        var facts = new RestoreFacts(Cluster) { DamagedObjects = [key] };
+
+        var damage = RestoreWarnings.OfDamage(facts, [new PartitionPlan(log, 0, new EpochHistory([], 50), report, [])], isCopy: true);
+
+        Assert.Equal(counts, damage.Any(sentence => sentence.StartsWith(key, StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Overlapping_segments_come_back_up_to_the_last_and_the_rest_counts_as_lost()
     {

@@ -181,13 +181,14 @@ internal static class RestoreWarnings
 
     /// <summary>
     /// A manifest whose upload was given up can still arrive after its segment has been deleted. Only a point says where a log
-    /// begins and ends, and so proves that nothing of it is missing.
+    /// begins and ends, and so proves that nothing of it is missing. No segment is read for the offsets that packs cover.
     /// </summary>
     private static bool MayBeNeeded(string damaged, IEnumerable<PartitionPlan> partitions) =>
         !ObjectKeys.TryParse(damaged, out SegmentKey key) || !partitions.Any(
             one => (one.Log.TopicId, one.Log.Partition) == (key.Partition.TopicId, key.Partition.Partition)
-                && one.Log.Start == one.Log.Packed?.Start
-                && one.Report.Holes.Count == 0);
+                && one.Log.Packed is { } copy
+                && (key.StartOffset >= copy.From
+                    || (one.Log.Start == copy.Start && one.Report.Holes.All(hole => hole.Start >= copy.From))));
 
     private static int[] UploadersWithoutBackup(RestoreFacts facts) =>
     [
