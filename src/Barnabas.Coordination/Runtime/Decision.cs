@@ -13,12 +13,13 @@ namespace Barnabas.Coordination.Runtime;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Decision(long nowMs, ITopicCatalog topics)
 {
-    private readonly List<CoordinatorRecord> _records = [];
-    private readonly List<TimerChange> _timers = [];
-    private readonly List<GivenReply> _replies = [];
-    private readonly List<Action<Decision>> _committed = [];
-    private readonly List<Action<Decision, ErrorCode>> _failed = [];
-    private readonly List<BackgroundWork> _background = [];
+    // Most decisions use two of these lists, for one element each.
+    private List<CoordinatorRecord>? _records;
+    private List<TimerChange>? _timers;
+    private List<GivenReply>? _replies;
+    private List<Action<Decision>>? _committed;
+    private List<Action<Decision, ErrorCode>>? _failed;
+    private List<BackgroundWork>? _background;
     private List<AwaitedWork>? _awaited;
 
     /// <summary>Milliseconds since the epoch.</summary>
@@ -32,23 +33,23 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
     /// <summary>The size of the largest batch that the partition accepts.</summary>
     internal int MaxBatchBytes { get; init; } = int.MaxValue;
 
-    public IReadOnlyList<CoordinatorRecord> Records => _records;
+    public IReadOnlyList<CoordinatorRecord> Records => OrEmpty(_records);
 
-    public IReadOnlyList<TimerChange> Timers => _timers;
+    public IReadOnlyList<TimerChange> Timers => OrEmpty(_timers);
 
-    public IReadOnlyList<GivenReply> Replies => _replies;
+    public IReadOnlyList<GivenReply> Replies => OrEmpty(_replies);
 
-    public IReadOnlyList<Action<Decision>> Committed => _committed;
+    public IReadOnlyList<Action<Decision>> Committed => OrEmpty(_committed);
 
-    public IReadOnlyList<Action<Decision, ErrorCode>> Failed => _failed;
+    public IReadOnlyList<Action<Decision, ErrorCode>> Failed => OrEmpty(_failed);
 
-    public IReadOnlyList<BackgroundWork> Background => _background;
+    public IReadOnlyList<BackgroundWork> Background => OrEmpty(_background);
 
     /// <summary>Null if there is none, as in nearly all decisions.</summary>
     internal IReadOnlyList<AwaitedWork>? Awaited => _awaited;
 
     /// <summary>How many records there are to append, markers included.</summary>
-    internal int RecordCount => Outcome is null ? _records.Count : 1;
+    internal int RecordCount => Outcome is null ? Records.Count : 1;
 
     /// <summary>The transactional producer that the records belong to. They take effect when its transaction commits.</summary>
     internal TransactionalProducer? Producer { get; private set; }
@@ -56,7 +57,7 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
     /// <summary>The end of a transaction, which is then all that the decision records.</summary>
     internal TransactionOutcome? Outcome { get; private set; }
 
-    public void Append(CoordinatorRecord record) => _records.Add(record);
+    public void Append(CoordinatorRecord record) => (_records ??= new(1)).Add(record);
 
     /// <summary>Makes the records part of a producer's transaction.</summary>
     internal void AppendWithin(TransactionalProducer producer) => Producer = producer;
@@ -65,26 +66,26 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
     internal void EndTransaction(TransactionOutcome outcome) => Outcome = outcome;
 
     public void Reply<TResponse>(PendingReply<TResponse> to, TResponse response)
-        where TResponse : class => _replies.Add(new(to, () => to.Complete(response), response));
+        where TResponse : class => (_replies ??= new(1)).Add(new(to, () => to.Complete(response), response));
 
     /// <summary>Sets or moves a timer.</summary>
-    public void SetTimer(TimerKey timer, long delayMs) => _timers.Add(new(timer, NowMs + delayMs));
+    public void SetTimer(TimerKey timer, long delayMs) => (_timers ??= new(1)).Add(new(timer, NowMs + delayMs));
 
-    public void CancelTimer(TimerKey timer) => _timers.Add(new(timer, null));
+    public void CancelTimer(TimerKey timer) => (_timers ??= new(1)).Add(new(timer, null));
 
     /// <summary>Continues with a new decision once the records are committed.</summary>
-    public void OnCommitted(Action<Decision> next) => _committed.Add(next);
+    public void OnCommitted(Action<Decision> next) => (_committed ??= new(1)).Add(next);
 
     /// <summary>
     /// Continues with a new decision if the event threw, if the records could not be appended, or if the partition was lost before they were committed.
     /// </summary>
-    public void OnFailed(Action<Decision, ErrorCode> next) => _failed.Add(next);
+    public void OnFailed(Action<Decision, ErrorCode> next) => (_failed ??= new(1)).Add(next);
 
     /// <summary>Runs a computation on immutable values outside the loop, then continues on the loop with a new decision.</summary>
     /// <param name="work">The computation.</param>
     /// <param name="next">Receives the result.</param>
     /// <param name="failed">Runs if the computation throws, which is also logged, so that nobody waits for its result forever.</param>
-    public void Compute<T>(Func<T> work, Action<Decision, T> next, Action<Decision> failed) => _background.Add(new(
+    public void Compute<T>(Func<T> work, Action<Decision, T> next, Action<Decision> failed) => (_background ??= new(1)).Add(new(
         () =>
         {
             T result = work();
@@ -100,4 +101,6 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
             return decision => next(decision, result);
         },
         failed));
+
+    private static IReadOnlyList<T> OrEmpty<T>(List<T>? list) => list ?? (IReadOnlyList<T>)[];
 }

@@ -45,8 +45,9 @@ public sealed class FrameSender(Transport transport, FramePool pool, int copiedR
             {
                 ReadOnlyMemory<byte> written = frames[i].WrittenMemory;
                 int sent = 0;
-                foreach (Splice splice in frames[i].Splices)
+                for (int j = 0; j < frames[i].Splices.Count; j++)
                 {
+                    Splice splice = frames[i].Splices[j];
                     await SendAsync(written[sent..splice.Position]).ConfigureAwait(false);
                     await SendAsync((FileRegionSource)splice.Source).ConfigureAwait(false);
                     sent = splice.Position;

@@ -138,9 +138,9 @@ public sealed class InboundRequest
             return;
         }
 
-        foreach (Splice splice in response.Splices)
+        for (int i = 0; i < response.Splices.Count; i++)
         {
-            (splice.Source as IDisposable)?.Dispose();
+            (response.Splices[i].Source as IDisposable)?.Dispose();
         }
 
         response.Dispose();

@@ -152,6 +152,14 @@ public ref struct MessageReader
     /// <summary>The initial capacity for a list of structures that claims to have <paramref name="count"/> elements.</summary>
     public static int InitialCapacity(int count) => Math.Min(count, MaxInitialCapacity);
 
+    /// <summary>Most lists have one element, and a list that grows by itself takes room for four.</summary>
+    internal static List<T> WithRoom<T>(List<T>? list, int count)
+    {
+        list ??= [];
+        list.Capacity = Math.Max(list.Capacity, InitialCapacity(count));
+        return list;
+    }
+
     /// <summary>Reads <paramref name="count"/> elements and appends them to <paramref name="list"/>. A negative count gives null.</summary>
     public List<sbyte>? ReadInt8List(List<sbyte>? list, int count)
     {

@@ -16,7 +16,7 @@ public sealed class MessageWriter : IDisposable
 {
     private const int MaxUtf8BytesPerChar = 3;
 
-    private readonly List<Splice> _splices = [];
+    private List<Splice>? _splices;
     private byte[] _buffer;
     private int _position;
     private long _splicedBytes;
@@ -31,7 +31,7 @@ public sealed class MessageWriter : IDisposable
     public ReadOnlySpan<byte> WrittenSpan => _buffer.AsSpan(0, _position);
 
     /// <summary>The places of records that are not in memory, in ascending order.</summary>
-    public IReadOnlyList<Splice> Splices => _splices;
+    public IReadOnlyList<Splice> Splices => _splices ?? (IReadOnlyList<Splice>)[];
 
     /// <summary>The number of bytes written plus the sizes of all splices.</summary>
     public long TotalLength => _position + _splicedBytes;
@@ -48,7 +48,7 @@ public sealed class MessageWriter : IDisposable
     {
         _position = 0;
         _splicedBytes = 0;
-        _splices.Clear();
+        _splices?.Clear();
     }
 
     public void Dispose()
@@ -167,7 +167,7 @@ public sealed class MessageWriter : IDisposable
         }
         else if (source.Length > 0)
         {
-            _splices.Add(new Splice(_position, source));
+            (_splices ??= new(1)).Add(new Splice(_position, source));
             _splicedBytes += source.Length;
         }
     }

@@ -182,8 +182,7 @@ internal sealed class MessageEmitter
         _code.Open($"internal static List<{name}>? ReadList(ref MessageReader reader, short version, List<{name}>? list, int count)");
         _code.Block("if (count < 0)", "return null;");
         _code.Line();
-        _code.Line("list ??= [];");
-        _code.Line("list.EnsureCapacity(MessageReader.InitialCapacity(count));");
+        _code.Line("list = MessageReader.WithRoom(list, count);");
         _code.Block("for (; count > 0; count--)", "list.Add(Read(ref reader, version));");
         _code.Line();
         _code.Line("return list;");

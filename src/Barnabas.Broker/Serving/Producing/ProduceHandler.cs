@@ -216,12 +216,14 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         RequestContext context, ProduceRequest request, Turn turn, Admission admission, ReadOnlySpan<Partition?> found)
     {
         var produced = new ProducedBatches();
+        produced.Response.Responses.Capacity = request.TopicData.Count;
         var pass = new Pass(context, request, admission, turn, produced);
         var transaction = CheckTransaction(request);
         int position = 0;
         foreach (var topic in request.TopicData)
         {
             var topicResponse = new ProduceResponse.TopicProduceResponse { Name = topic.Name, TopicId = topic.TopicId };
+            topicResponse.PartitionResponses.Capacity = topic.PartitionData.Count;
             foreach (var data in topic.PartitionData)
             {
                 var partition = position < found.Length ? found[position++] : null;

@@ -90,9 +90,12 @@ internal sealed class ProducedBatches
         answer.LogAppendTimeMs = result.LogAppendTime;
         answer.LogStartOffset = TellsLogStart(result.ErrorCode) ? partition.Log.LogStartOffset : UnknownOffset;
         answer.ErrorMessage = result.ErrorMessage;
-        answer.RecordErrors = result.RecordErrors is { } errors
-            ? [.. Reported(errors).Select(static reason => new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = reason.BatchIndex, BatchIndexErrorMessage = reason.Message })]
-            : [];
+        if (result.RecordErrors is { } errors)
+        {
+            answer.RecordErrors.AddRange(Reported(errors).Select(
+                static reason => new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = reason.BatchIndex, BatchIndexErrorMessage = reason.Message }));
+        }
+
         if (replicated is not null && result.ErrorCode == ErrorCode.None)
         {
             replicated.Appended = result;

@@ -169,8 +169,7 @@ public sealed class ConsumerGroupMemberMetadataValue : IMessageType<ConsumerGrou
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

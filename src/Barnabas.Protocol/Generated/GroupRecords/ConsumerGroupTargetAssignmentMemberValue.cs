@@ -82,8 +82,7 @@ public sealed class ConsumerGroupTargetAssignmentMemberValue : IMessageType<Cons
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

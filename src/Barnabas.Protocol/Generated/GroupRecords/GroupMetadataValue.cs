@@ -171,8 +171,7 @@ public sealed class GroupMetadataValue : IMessageType<GroupMetadataValue>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -94,8 +94,7 @@ public sealed class ShareGroupCurrentMemberAssignmentValue : IMessageType<ShareG
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

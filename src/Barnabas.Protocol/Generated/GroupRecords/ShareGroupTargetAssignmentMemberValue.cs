@@ -82,8 +82,7 @@ public sealed class ShareGroupTargetAssignmentMemberValue : IMessageType<ShareGr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

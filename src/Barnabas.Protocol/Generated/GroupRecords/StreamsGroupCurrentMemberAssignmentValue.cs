@@ -140,8 +140,7 @@ public sealed class StreamsGroupCurrentMemberAssignmentValue : IMessageType<Stre
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

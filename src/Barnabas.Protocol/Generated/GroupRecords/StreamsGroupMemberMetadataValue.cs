@@ -145,8 +145,7 @@ public sealed class StreamsGroupMemberMetadataValue : IMessageType<StreamsGroupM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -154,8 +154,7 @@ public sealed class StreamsGroupMetadataValue : IMessageType<StreamsGroupMetadat
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -90,8 +90,7 @@ public sealed class StreamsGroupTargetAssignmentMemberValue : IMessageType<Strea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -106,8 +106,7 @@ public sealed class StreamsGroupTopologyValue : IMessageType<StreamsGroupTopolog
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -157,8 +156,7 @@ public sealed class StreamsGroupTopologyValue : IMessageType<StreamsGroupTopolog
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -204,8 +202,7 @@ public sealed class StreamsGroupTopologyValue : IMessageType<StreamsGroupTopolog
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -259,8 +256,7 @@ public sealed class StreamsGroupTopologyValue : IMessageType<StreamsGroupTopolog
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

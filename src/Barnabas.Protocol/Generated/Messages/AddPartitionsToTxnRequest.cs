@@ -179,8 +179,7 @@ public sealed class AddPartitionsToTxnRequest : IRequest<AddPartitionsToTxnRespo
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -238,8 +237,7 @@ public sealed class AddPartitionsToTxnRequest : IRequest<AddPartitionsToTxnRespo
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -161,8 +161,7 @@ public sealed class AddPartitionsToTxnResponse : IThrottledResponse, IThrottleab
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -228,8 +227,7 @@ public sealed class AddPartitionsToTxnResponse : IThrottledResponse, IThrottleab
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -295,8 +293,7 @@ public sealed class AddPartitionsToTxnResponse : IThrottledResponse, IThrottleab
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -132,8 +132,7 @@ public sealed class AlterClientQuotasResponse : IThrottledResponse, IThrottleabl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -191,8 +190,7 @@ public sealed class AlterClientQuotasResponse : IThrottledResponse, IThrottleabl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -110,8 +110,7 @@ public sealed class AlterPartitionRequest : IRequest<AlterPartitionResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -206,8 +205,7 @@ public sealed class AlterPartitionRequest : IRequest<AlterPartitionResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -253,8 +251,7 @@ public sealed class AlterPartitionRequest : IRequest<AlterPartitionResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

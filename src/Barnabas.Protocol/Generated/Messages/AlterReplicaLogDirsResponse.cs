@@ -128,8 +128,7 @@ public sealed class AlterReplicaLogDirsResponse : IThrottledResponse, IThrottlea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -195,8 +194,7 @@ public sealed class AlterReplicaLogDirsResponse : IThrottledResponse, IThrottlea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

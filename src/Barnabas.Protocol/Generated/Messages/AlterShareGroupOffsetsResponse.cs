@@ -120,8 +120,7 @@ public sealed class AlterShareGroupOffsetsResponse : IThrottledResponse, IThrott
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -179,8 +178,7 @@ public sealed class AlterShareGroupOffsetsResponse : IThrottledResponse, IThrott
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -88,8 +88,7 @@ public sealed class AlterUserScramCredentialsRequest : IRequest<AlterUserScramCr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -147,8 +146,7 @@ public sealed class AlterUserScramCredentialsRequest : IRequest<AlterUserScramCr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

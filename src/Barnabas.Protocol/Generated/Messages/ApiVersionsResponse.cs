@@ -207,8 +207,7 @@ public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -258,8 +257,7 @@ public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -309,8 +307,7 @@ public sealed class ApiVersionsResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -92,8 +92,7 @@ public sealed class AssignReplicasToDirsRequest : IRequest<AssignReplicasToDirsR
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -139,8 +138,7 @@ public sealed class AssignReplicasToDirsRequest : IRequest<AssignReplicasToDirsR
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -182,8 +180,7 @@ public sealed class AssignReplicasToDirsRequest : IRequest<AssignReplicasToDirsR
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -112,8 +112,7 @@ public sealed class AssignReplicasToDirsResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -167,8 +166,7 @@ public sealed class AssignReplicasToDirsResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -222,8 +220,7 @@ public sealed class AssignReplicasToDirsResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -134,8 +134,7 @@ public sealed class BeginQuorumEpochRequest : IRequest<BeginQuorumEpochResponse>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -208,8 +207,7 @@ public sealed class BeginQuorumEpochRequest : IRequest<BeginQuorumEpochResponse>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -259,8 +257,7 @@ public sealed class BeginQuorumEpochRequest : IRequest<BeginQuorumEpochResponse>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

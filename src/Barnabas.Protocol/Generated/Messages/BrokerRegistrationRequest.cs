@@ -149,8 +149,7 @@ public sealed class BrokerRegistrationRequest : IRequest<BrokerRegistrationRespo
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -200,8 +199,7 @@ public sealed class BrokerRegistrationRequest : IRequest<BrokerRegistrationRespo
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

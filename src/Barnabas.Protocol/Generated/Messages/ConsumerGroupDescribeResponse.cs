@@ -132,8 +132,7 @@ public sealed class ConsumerGroupDescribeResponse : IThrottledResponse, IThrottl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -222,8 +221,7 @@ public sealed class ConsumerGroupDescribeResponse : IThrottledResponse, IThrottl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -273,8 +271,7 @@ public sealed class ConsumerGroupDescribeResponse : IThrottledResponse, IThrottl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -131,8 +131,7 @@ public sealed class ConsumerGroupHeartbeatRequest : IRequest<ConsumerGroupHeartb
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

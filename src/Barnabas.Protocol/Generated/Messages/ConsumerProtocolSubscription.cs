@@ -121,8 +121,7 @@ public sealed class ConsumerProtocolSubscription : IMessageType<ConsumerProtocol
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -120,8 +120,7 @@ public sealed class CreatePartitionsRequest : IRequest<CreatePartitionsResponse>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -175,8 +174,7 @@ public sealed class CreatePartitionsRequest : IRequest<CreatePartitionsResponse>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -132,8 +132,7 @@ public sealed class CreatePartitionsResponse : IThrottledResponse, IThrottleable
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -139,8 +139,7 @@ public sealed class CreateTopicsRequest : IRequest<CreateTopicsResponse>, IMessa
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -198,8 +197,7 @@ public sealed class CreateTopicsRequest : IRequest<CreateTopicsResponse>, IMessa
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -257,8 +255,7 @@ public sealed class CreateTopicsRequest : IRequest<CreateTopicsResponse>, IMessa
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

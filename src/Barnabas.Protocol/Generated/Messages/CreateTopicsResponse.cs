@@ -221,8 +221,7 @@ public sealed class CreateTopicsResponse : IThrottledResponse, IThrottleable, IE
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -280,8 +279,7 @@ public sealed class CreateTopicsResponse : IThrottledResponse, IThrottleable, IE
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -136,8 +136,7 @@ public sealed class DeleteAclsResponse : IThrottledResponse, IThrottleable, IErr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -242,8 +241,7 @@ public sealed class DeleteAclsResponse : IThrottledResponse, IThrottleable, IErr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -139,8 +139,7 @@ public sealed class DeleteGroupsResponse : IThrottledResponse, IThrottleable, IE
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -128,8 +128,7 @@ public sealed class DeleteRecordsResponse : IThrottledResponse, IThrottleable, I
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -199,8 +198,7 @@ public sealed class DeleteRecordsResponse : IThrottledResponse, IThrottleable, I
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -124,8 +124,7 @@ public sealed class DeleteShareGroupOffsetsResponse : IThrottledResponse, IThrot
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -88,8 +88,7 @@ public sealed class DeleteShareGroupStateRequest : IRequest<DeleteShareGroupStat
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -131,8 +130,7 @@ public sealed class DeleteShareGroupStateRequest : IRequest<DeleteShareGroupStat
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -100,8 +100,7 @@ public sealed class DeleteShareGroupStateResponse : IResponse, IErrorSource, IMe
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -159,8 +158,7 @@ public sealed class DeleteShareGroupStateResponse : IResponse, IErrorSource, IMe
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

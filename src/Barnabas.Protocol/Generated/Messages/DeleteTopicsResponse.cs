@@ -164,8 +164,7 @@ public sealed class DeleteTopicsResponse : IThrottledResponse, IThrottleable, IE
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

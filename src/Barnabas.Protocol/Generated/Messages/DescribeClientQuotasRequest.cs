@@ -116,8 +116,7 @@ public sealed class DescribeClientQuotasRequest : IRequest<DescribeClientQuotasR
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

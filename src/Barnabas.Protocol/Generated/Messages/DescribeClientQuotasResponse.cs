@@ -128,8 +128,7 @@ public sealed class DescribeClientQuotasResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -187,8 +186,7 @@ public sealed class DescribeClientQuotasResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -246,8 +244,7 @@ public sealed class DescribeClientQuotasResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

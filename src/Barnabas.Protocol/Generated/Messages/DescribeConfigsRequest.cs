@@ -142,8 +142,7 @@ public sealed class DescribeConfigsRequest : IRequest<DescribeConfigsResponse>, 
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

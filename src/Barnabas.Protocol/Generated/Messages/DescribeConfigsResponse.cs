@@ -140,8 +140,7 @@ public sealed class DescribeConfigsResponse : IThrottledResponse, IThrottleable,
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -266,8 +265,7 @@ public sealed class DescribeConfigsResponse : IThrottledResponse, IThrottleable,
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -329,8 +327,7 @@ public sealed class DescribeConfigsResponse : IThrottledResponse, IThrottleable,
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -178,8 +178,7 @@ public sealed class DescribeDelegationTokenResponse : IThrottledResponse, IThrot
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -237,8 +236,7 @@ public sealed class DescribeDelegationTokenResponse : IThrottledResponse, IThrot
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

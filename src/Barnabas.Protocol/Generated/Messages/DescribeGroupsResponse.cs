@@ -181,8 +181,7 @@ public sealed class DescribeGroupsResponse : IThrottledResponse, IThrottleable, 
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -263,8 +262,7 @@ public sealed class DescribeGroupsResponse : IThrottledResponse, IThrottleable, 
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -180,8 +180,7 @@ public sealed class DescribeLogDirsResponse : IThrottledResponse, IThrottleable,
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -239,8 +238,7 @@ public sealed class DescribeLogDirsResponse : IThrottledResponse, IThrottleable,
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -306,8 +304,7 @@ public sealed class DescribeLogDirsResponse : IThrottledResponse, IThrottleable,
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -84,8 +84,7 @@ public sealed class DescribeProducersRequest : IRequest<DescribeProducersRespons
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

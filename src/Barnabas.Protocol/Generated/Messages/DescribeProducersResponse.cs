@@ -104,8 +104,7 @@ public sealed class DescribeProducersResponse : IThrottledResponse, IThrottleabl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -167,8 +166,7 @@ public sealed class DescribeProducersResponse : IThrottledResponse, IThrottleabl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -230,8 +228,7 @@ public sealed class DescribeProducersResponse : IThrottledResponse, IThrottleabl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

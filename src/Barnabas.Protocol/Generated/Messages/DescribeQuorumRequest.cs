@@ -84,8 +84,7 @@ public sealed class DescribeQuorumRequest : IRequest<DescribeQuorumResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -127,8 +126,7 @@ public sealed class DescribeQuorumRequest : IRequest<DescribeQuorumResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

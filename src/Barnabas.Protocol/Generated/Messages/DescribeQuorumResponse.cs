@@ -134,8 +134,7 @@ public sealed class DescribeQuorumResponse : IResponse, IErrorSource, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -220,8 +219,7 @@ public sealed class DescribeQuorumResponse : IResponse, IErrorSource, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -267,8 +265,7 @@ public sealed class DescribeQuorumResponse : IResponse, IErrorSource, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -318,8 +315,7 @@ public sealed class DescribeQuorumResponse : IResponse, IErrorSource, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -402,8 +398,7 @@ public sealed class DescribeQuorumResponse : IResponse, IErrorSource, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

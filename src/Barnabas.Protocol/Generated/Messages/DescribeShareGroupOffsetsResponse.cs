@@ -116,8 +116,7 @@ public sealed class DescribeShareGroupOffsetsResponse : IThrottledResponse, IThr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -175,8 +174,7 @@ public sealed class DescribeShareGroupOffsetsResponse : IThrottledResponse, IThr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -253,8 +251,7 @@ public sealed class DescribeShareGroupOffsetsResponse : IThrottledResponse, IThr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

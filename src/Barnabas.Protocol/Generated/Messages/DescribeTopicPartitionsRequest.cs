@@ -89,8 +89,7 @@ public sealed class DescribeTopicPartitionsRequest : IRequest<DescribeTopicParti
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -129,8 +129,7 @@ public sealed class DescribeTopicPartitionsResponse : IThrottledResponse, IThrot
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -212,8 +211,7 @@ public sealed class DescribeTopicPartitionsResponse : IThrottledResponse, IThrot
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -128,8 +128,7 @@ public sealed class DescribeTransactionsResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -175,8 +174,7 @@ public sealed class DescribeTransactionsResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

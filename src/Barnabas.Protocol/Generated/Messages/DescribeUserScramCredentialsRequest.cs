@@ -80,8 +80,7 @@ public sealed class DescribeUserScramCredentialsRequest : IRequest<DescribeUserS
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

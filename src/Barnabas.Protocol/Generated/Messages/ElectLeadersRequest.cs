@@ -127,8 +127,7 @@ public sealed class ElectLeadersRequest : IRequest<ElectLeadersResponse>, IMessa
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -147,8 +147,7 @@ public sealed class ElectLeadersResponse : IThrottledResponse, IThrottleable, IE
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -218,8 +217,7 @@ public sealed class ElectLeadersResponse : IThrottledResponse, IThrottleable, IE
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -123,8 +123,7 @@ public sealed class EndQuorumEpochRequest : IRequest<EndQuorumEpochResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -208,8 +207,7 @@ public sealed class EndQuorumEpochRequest : IRequest<EndQuorumEpochResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -255,8 +253,7 @@ public sealed class EndQuorumEpochRequest : IRequest<EndQuorumEpochResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -306,8 +303,7 @@ public sealed class EndQuorumEpochRequest : IRequest<EndQuorumEpochResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -163,8 +163,7 @@ public sealed class EndQuorumEpochResponse : IResponse, IErrorSource, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -238,8 +237,7 @@ public sealed class EndQuorumEpochResponse : IResponse, IErrorSource, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -289,8 +287,7 @@ public sealed class EndQuorumEpochResponse : IResponse, IErrorSource, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

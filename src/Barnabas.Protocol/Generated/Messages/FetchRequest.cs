@@ -299,8 +299,7 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IMessageType<FetchRe
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -441,8 +440,7 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IMessageType<FetchRe
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -518,8 +516,7 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IMessageType<FetchRe
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

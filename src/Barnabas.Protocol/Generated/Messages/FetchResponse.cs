@@ -214,8 +214,7 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSou
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -412,8 +411,7 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSou
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -567,8 +565,7 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSou
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -622,8 +619,7 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSou
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -143,8 +143,7 @@ public sealed class FetchSnapshotResponse : IThrottledResponse, IThrottleable, I
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -242,8 +241,7 @@ public sealed class FetchSnapshotResponse : IThrottledResponse, IThrottleable, I
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -348,8 +346,7 @@ public sealed class FetchSnapshotResponse : IThrottledResponse, IThrottleable, I
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -116,8 +116,7 @@ public sealed class IncrementalAlterConfigsRequest : IRequest<IncrementalAlterCo
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -179,8 +178,7 @@ public sealed class IncrementalAlterConfigsRequest : IRequest<IncrementalAlterCo
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

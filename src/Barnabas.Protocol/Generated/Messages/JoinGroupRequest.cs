@@ -161,8 +161,7 @@ public sealed class JoinGroupRequest : IRequest<JoinGroupResponse>, IMessageType
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -191,8 +191,7 @@ public sealed class JoinGroupResponse : IThrottledResponse, IThrottleable, IErro
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -198,8 +198,7 @@ public sealed class LeaderAndIsrRequest : IRequest<LeaderAndIsrResponse>, IMessa
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -261,8 +260,7 @@ public sealed class LeaderAndIsrRequest : IRequest<LeaderAndIsrResponse>, IMessa
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -399,8 +397,7 @@ public sealed class LeaderAndIsrRequest : IRequest<LeaderAndIsrResponse>, IMessa
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

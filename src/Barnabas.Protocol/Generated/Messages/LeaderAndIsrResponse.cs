@@ -150,8 +150,7 @@ public sealed class LeaderAndIsrResponse : IResponse, IErrorSource, IMessageType
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -228,8 +227,7 @@ public sealed class LeaderAndIsrResponse : IResponse, IErrorSource, IMessageType
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

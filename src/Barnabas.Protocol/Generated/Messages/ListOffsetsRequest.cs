@@ -138,8 +138,7 @@ public sealed class ListOffsetsRequest : IRequest<ListOffsetsResponse>, IMessage
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -223,8 +222,7 @@ public sealed class ListOffsetsRequest : IRequest<ListOffsetsResponse>, IMessage
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

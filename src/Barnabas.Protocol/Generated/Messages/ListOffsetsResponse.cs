@@ -135,8 +135,7 @@ public sealed class ListOffsetsResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -262,8 +261,7 @@ public sealed class ListOffsetsResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

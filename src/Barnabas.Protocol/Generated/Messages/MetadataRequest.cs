@@ -167,8 +167,7 @@ public sealed class MetadataRequest : IRequest<MetadataResponse>, IMessageType<M
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

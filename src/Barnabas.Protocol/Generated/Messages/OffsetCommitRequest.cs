@@ -178,8 +178,7 @@ public sealed class OffsetCommitRequest : IRequest<OffsetCommitResponse>, IMessa
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -267,8 +266,7 @@ public sealed class OffsetCommitRequest : IRequest<OffsetCommitResponse>, IMessa
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

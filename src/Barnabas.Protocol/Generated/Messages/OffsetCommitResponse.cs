@@ -153,8 +153,7 @@ public sealed class OffsetCommitResponse : IThrottledResponse, IThrottleable, IE
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -220,8 +219,7 @@ public sealed class OffsetCommitResponse : IThrottledResponse, IThrottleable, IE
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

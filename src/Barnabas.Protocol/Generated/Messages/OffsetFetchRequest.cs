@@ -164,8 +164,7 @@ public sealed class OffsetFetchRequest : IRequest<OffsetFetchResponse>, IMessage
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -233,8 +232,7 @@ public sealed class OffsetFetchRequest : IRequest<OffsetFetchResponse>, IMessage
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -298,8 +296,7 @@ public sealed class OffsetFetchRequest : IRequest<OffsetFetchResponse>, IMessage
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

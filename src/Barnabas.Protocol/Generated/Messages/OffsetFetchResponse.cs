@@ -180,8 +180,7 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -266,8 +265,7 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -329,8 +327,7 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -402,8 +399,7 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -469,8 +465,7 @@ public sealed class OffsetFetchResponse : IThrottledResponse, IThrottleable, IEr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

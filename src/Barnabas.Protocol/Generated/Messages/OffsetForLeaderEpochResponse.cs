@@ -135,8 +135,7 @@ public sealed class OffsetForLeaderEpochResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -217,8 +216,7 @@ public sealed class OffsetForLeaderEpochResponse : IThrottledResponse, IThrottle
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -149,8 +149,7 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IMessageType<Pro
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -208,8 +207,7 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IMessageType<Pro
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -184,8 +184,7 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -332,8 +331,7 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -391,8 +389,7 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -478,8 +475,7 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -100,8 +100,7 @@ public sealed class ReadShareGroupStateResponse : IResponse, IErrorSource, IMess
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -171,8 +170,7 @@ public sealed class ReadShareGroupStateResponse : IResponse, IErrorSource, IMess
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -226,8 +224,7 @@ public sealed class ReadShareGroupStateResponse : IResponse, IErrorSource, IMess
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -88,8 +88,7 @@ public sealed class ReadShareGroupStateSummaryRequest : IRequest<ReadShareGroupS
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -135,8 +134,7 @@ public sealed class ReadShareGroupStateSummaryRequest : IRequest<ReadShareGroupS
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

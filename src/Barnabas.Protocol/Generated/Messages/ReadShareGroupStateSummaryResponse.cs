@@ -100,8 +100,7 @@ public sealed class ReadShareGroupStateSummaryResponse : IResponse, IErrorSource
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -182,8 +181,7 @@ public sealed class ReadShareGroupStateSummaryResponse : IResponse, IErrorSource
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -111,8 +111,7 @@ public sealed class ShareAcknowledgeRequest : IRequest<ShareAcknowledgeResponse>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -158,8 +157,7 @@ public sealed class ShareAcknowledgeRequest : IRequest<ShareAcknowledgeResponse>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -209,8 +207,7 @@ public sealed class ShareAcknowledgeRequest : IRequest<ShareAcknowledgeResponse>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

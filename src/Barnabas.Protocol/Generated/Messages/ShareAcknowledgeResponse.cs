@@ -131,8 +131,7 @@ public sealed class ShareAcknowledgeResponse : IThrottledResponse, IThrottleable
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -194,8 +193,7 @@ public sealed class ShareAcknowledgeResponse : IThrottledResponse, IThrottleable
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -272,8 +270,7 @@ public sealed class ShareAcknowledgeResponse : IThrottledResponse, IThrottleable
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

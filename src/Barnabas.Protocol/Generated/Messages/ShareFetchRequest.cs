@@ -168,8 +168,7 @@ public sealed class ShareFetchRequest : IRequest<ShareFetchResponse>, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -230,8 +229,7 @@ public sealed class ShareFetchRequest : IRequest<ShareFetchResponse>, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -281,8 +279,7 @@ public sealed class ShareFetchRequest : IRequest<ShareFetchResponse>, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -328,8 +325,7 @@ public sealed class ShareFetchRequest : IRequest<ShareFetchResponse>, IMessageTy
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

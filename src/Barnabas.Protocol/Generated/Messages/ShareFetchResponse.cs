@@ -135,8 +135,7 @@ public sealed class ShareFetchResponse : IThrottledResponse, IThrottleable, IErr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -225,8 +224,7 @@ public sealed class ShareFetchResponse : IThrottledResponse, IThrottleable, IErr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -299,8 +297,7 @@ public sealed class ShareFetchResponse : IThrottledResponse, IThrottleable, IErr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -354,8 +351,7 @@ public sealed class ShareFetchResponse : IThrottledResponse, IThrottleable, IErr
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -132,8 +132,7 @@ public sealed class ShareGroupDescribeResponse : IThrottledResponse, IThrottleab
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -199,8 +198,7 @@ public sealed class ShareGroupDescribeResponse : IThrottledResponse, IThrottleab
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -250,8 +248,7 @@ public sealed class ShareGroupDescribeResponse : IThrottledResponse, IThrottleab
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -143,8 +143,7 @@ public sealed class ShareGroupHeartbeatResponse : IThrottledResponse, IThrottlea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

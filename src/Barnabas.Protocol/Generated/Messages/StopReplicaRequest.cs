@@ -188,8 +188,7 @@ public sealed class StopReplicaRequest : IRequest<StopReplicaResponse>, IMessage
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -247,8 +246,7 @@ public sealed class StopReplicaRequest : IRequest<StopReplicaResponse>, IMessage
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -294,8 +292,7 @@ public sealed class StopReplicaRequest : IRequest<StopReplicaResponse>, IMessage
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -345,8 +342,7 @@ public sealed class StopReplicaRequest : IRequest<StopReplicaResponse>, IMessage
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -200,8 +200,7 @@ public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -251,8 +250,7 @@ public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -298,8 +296,7 @@ public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -353,8 +350,7 @@ public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -434,8 +430,7 @@ public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -481,8 +476,7 @@ public sealed class StreamsGroupHeartbeatRequest : IRequest<StreamsGroupHeartbea
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

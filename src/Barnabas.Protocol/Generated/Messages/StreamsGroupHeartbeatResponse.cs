@@ -185,8 +185,7 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -232,8 +231,7 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -279,8 +277,7 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -326,8 +323,7 @@ public sealed class StreamsGroupHeartbeatResponse : IThrottledResponse, IThrottl
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -119,8 +119,7 @@ public sealed class StreamsGroupTopologyDescriptionUpdateRequest : IRequest<Stre
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -182,8 +181,7 @@ public sealed class StreamsGroupTopologyDescriptionUpdateRequest : IRequest<Stre
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -229,8 +227,7 @@ public sealed class StreamsGroupTopologyDescriptionUpdateRequest : IRequest<Stre
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

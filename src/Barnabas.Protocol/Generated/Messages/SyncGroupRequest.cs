@@ -157,8 +157,7 @@ public sealed class SyncGroupRequest : IRequest<SyncGroupResponse>, IMessageType
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -187,8 +187,7 @@ public sealed class TxnOffsetCommitRequest : IRequest<TxnOffsetCommitResponse>, 
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -261,8 +260,7 @@ public sealed class TxnOffsetCommitRequest : IRequest<TxnOffsetCommitResponse>, 
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -146,8 +146,7 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -213,8 +212,7 @@ public sealed class TxnOffsetCommitResponse : IThrottledResponse, IThrottleable,
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

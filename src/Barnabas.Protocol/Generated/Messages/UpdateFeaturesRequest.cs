@@ -133,8 +133,7 @@ public sealed class UpdateFeaturesRequest : IRequest<UpdateFeaturesResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -214,8 +214,7 @@ public sealed class UpdateMetadataRequest : IRequest<UpdateMetadataResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -313,8 +312,7 @@ public sealed class UpdateMetadataRequest : IRequest<UpdateMetadataResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -387,8 +385,7 @@ public sealed class UpdateMetadataRequest : IRequest<UpdateMetadataResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -488,8 +485,7 @@ public sealed class UpdateMetadataRequest : IRequest<UpdateMetadataResponse>, IM
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

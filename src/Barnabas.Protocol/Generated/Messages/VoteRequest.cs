@@ -99,8 +99,7 @@ public sealed class VoteRequest : IRequest<VoteResponse>, IMessageType<VoteReque
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -195,8 +194,7 @@ public sealed class VoteRequest : IRequest<VoteResponse>, IMessageType<VoteReque
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -139,8 +139,7 @@ public sealed class VoteResponse : IResponse, IErrorSource, IMessageType<VoteRes
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -206,8 +205,7 @@ public sealed class VoteResponse : IResponse, IErrorSource, IMessageType<VoteRes
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -257,8 +255,7 @@ public sealed class VoteResponse : IResponse, IErrorSource, IMessageType<VoteRes
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

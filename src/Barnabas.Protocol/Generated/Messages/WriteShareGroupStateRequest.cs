@@ -88,8 +88,7 @@ public sealed class WriteShareGroupStateRequest : IRequest<WriteShareGroupStateR
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -158,8 +157,7 @@ public sealed class WriteShareGroupStateRequest : IRequest<WriteShareGroupStateR
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -213,8 +211,7 @@ public sealed class WriteShareGroupStateRequest : IRequest<WriteShareGroupStateR
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -124,8 +124,7 @@ public sealed class WriteTxnMarkersResponse : IResponse, IErrorSource, IMessageT
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -191,8 +190,7 @@ public sealed class WriteTxnMarkersResponse : IResponse, IErrorSource, IMessageT
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -258,8 +256,7 @@ public sealed class WriteTxnMarkersResponse : IResponse, IErrorSource, IMessageT
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -96,8 +96,7 @@ public sealed class ClientQuotaRecord : IMetadataRecord, IMessageType<ClientQuot
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -196,8 +196,7 @@ public sealed class RegisterBrokerRecord : IMetadataRecord, IMessageType<Registe
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
@@ -247,8 +246,7 @@ public sealed class RegisterBrokerRecord : IMetadataRecord, IMessageType<Registe
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

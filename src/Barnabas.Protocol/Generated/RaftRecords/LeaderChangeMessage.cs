@@ -103,8 +103,7 @@ public sealed class LeaderChangeMessage : IMessageType<LeaderChangeMessage>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

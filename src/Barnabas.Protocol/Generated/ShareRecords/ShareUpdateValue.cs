@@ -128,8 +128,7 @@ public sealed class ShareUpdateValue : IMessageType<ShareUpdateValue>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -112,8 +112,7 @@ public sealed class ProducerSnapshot : IMessageType<ProducerSnapshot>
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -194,8 +194,7 @@ public sealed class RemoteLogSegmentMetadataRecord : IMessageType<RemoteLogSegme
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));

@@ -144,8 +144,7 @@ public sealed class RemoteLogSegmentMetadataSnapshotRecord : IMessageType<Remote
                 return null;
             }
 
-            list ??= [];
-            list.EnsureCapacity(MessageReader.InitialCapacity(count));
+            list = MessageReader.WithRoom(list, count);
             for (; count > 0; count--)
             {
                 list.Add(Read(ref reader, version));
