@@ -1,4 +1,5 @@
 using Barnabas.Benchmarks.Scenarios;
+using Barnabas.Benchmarks.Scenarios.WholeRequests;
 
 namespace Barnabas.Benchmarks;
 
@@ -19,6 +20,10 @@ public static class ScenarioCatalog
         new ConsumerRound("consumer-round-10", records: 10),
         new ConsumerRound("consumer-round-10-of-3000-partitions", records: 10, quiet: 2999),
         new ConsumerRound("consumer-round-1000", records: 1000),
+        new WholeProduce(),
+        new WholeProduceAndFetch(),
+        new WholeGroupRequest(commits: false),
+        new WholeGroupRequest(commits: true),
         new AllMetadata(),
         new Scrape(),
     ];

@@ -1,0 +1,57 @@
+using Barnabas.Protocol.Wire;
+using Barnabas.Testing;
+
+namespace Barnabas.Benchmarks.Scenarios.WholeRequests;
+
+/// <summary>What a broker allocates for a request, from its socket to its response. The broker has one topic of one partition.</summary>
+internal abstract class WholeRequest : IScenario
+{
+    protected const string Topic = "orders";
+
+    private readonly List<PreparedRequest> _requests = [];
+
+    public abstract string Name { get; }
+
+    /// <summary>Enough to make the broker's work in the background a small part.</summary>
+    public int Repetitions => 8000;
+
+    public bool UsesOtherThreads => true;
+
+    protected KafkaCluster Cluster { get; private set; } = null!;
+
+    public void SetUp() => Task.Run(async () =>
+    {
+        Cluster = await KafkaCluster.StartAsync();
+        await Cluster.CreateTopicAsync(Topic, 1);
+        await PrepareAsync();
+    }).GetAwaiter().GetResult();
+
+    public abstract void Run();
+
+    public void TearDown()
+    {
+        try
+        {
+            Check();
+        }
+        finally
+        {
+            _requests.ForEach(static request => request.Dispose());
+            _requests.Clear();
+            Cluster.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        }
+    }
+
+    public override string ToString() => Name;
+
+    protected abstract Task PrepareAsync();
+
+    /// <summary>Throws unless the last run has done its work.</summary>
+    protected abstract void Check();
+
+    protected PreparedRequest Prepare(IRequest request, short version)
+    {
+        _requests.Add(new PreparedRequest(Cluster.BootstrapServers, request, version));
+        return _requests[^1];
+    }
+}
