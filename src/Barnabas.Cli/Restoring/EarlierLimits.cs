@@ -11,7 +11,9 @@ internal sealed class EarlierLimits
     /// <summary>Producers add to a partition before the next check of retention.</summary>
     private const double MaxFill = 0.9;
 
-    private readonly TopicState _wanted;
+    /// <summary>For each setting, the state that has its earlier value.</summary>
+    private readonly Dictionary<string, TopicState> _wanted;
+
     private readonly TopicLimits _inherited;
 
     /// <param name="states">Those of one topic, from before the mistake. Limits that were raised since are the operator's correction.</param>
@@ -19,14 +21,25 @@ internal sealed class EarlierLimits
     public EarlierLimits(IReadOnlyList<TopicState> states, SavedRetention? defaults)
     {
         TopicState[] own = [.. states.Where(static state => !state.IsIncomplete).DefaultIfEmpty(states[^1])];
-        _wanted = own.Zip(own.Skip(1))
-            .Where(static step => step.First.Limits != step.Second.Limits && !IsLowered(step.First, step.Second))
+
+        // One change can lower a limit and raise the other, and the raised one may by now keep records.
+        _wanted = new()
+        {
+            [Retention.Time] = LastAfter(static (before, after) => IsRaised(before.Limits.Ms, after.Limits.Ms)),
+            [Retention.Size] = LastAfter(static (before, after) => IsRaised(before.Limits.Bytes, after.Limits.Bytes)),
+            [Retention.Policy] =
+                LastAfter(static (before, after) => before.Limits.Policy != after.Limits.Policy && !IsLowered(before, after)),
+        };
+        _inherited = TopicLimits.Of(own[0].Topic with { Settings = new Dictionary<string, string>() }, defaults);
+
+        TopicState LastAfter(Func<TopicState, TopicState, bool> isCorrection) => own.Zip(own.Skip(1))
+            .Where(step => isCorrection(step.First, step.Second))
             .Select(static step => step.Second)
             .LastOrDefault(own[0]);
-        _inherited = TopicLimits.Of(_wanted.Topic with { Settings = new Dictionary<string, string>() }, defaults);
     }
 
-    public TopicLimits Limits => _wanted.Limits;
+    public TopicLimits Limits =>
+        new(_wanted[Retention.Time].Limits.Ms, _wanted[Retention.Size].Limits.Bytes, _wanted[Retention.Policy].Limits.Policy);
 
     public Retention Retention => RestoredLimits.RetentionOf(Limits);
 
@@ -58,8 +71,11 @@ internal sealed class EarlierLimits
             [.. limits.Where(static limit => limit.Deletes).Select(static limit => limit.Setting)]);
     }
 
+    private static bool IsRaised(long before, long after) => before >= 0 && (after < 0 || after > before);
+
     private ConfigAlteration Change(string key, string value, string inherited) =>
         Inherits(key, value, inherited) ? ConfigAlteration.Delete(key) : ConfigAlteration.Set(key, value);
 
-    private bool Inherits(string key, string value, string inherited) => value == inherited && !_wanted.Topic.Settings.ContainsKey(key);
+    private bool Inherits(string key, string value, string inherited) =>
+        value == inherited && !_wanted[key].Topic.Settings.ContainsKey(key);
 }

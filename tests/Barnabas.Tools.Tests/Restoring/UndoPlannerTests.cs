@@ -71,6 +71,22 @@ public sealed class UndoPlannerTests
     }
 
     [Theory]
+    [InlineData("7/-1 -1/500", -1, -1)]
+    [InlineData("7/100 1/500", 7, 500)]
+    [InlineData("7/100 1/100 1/500", 7, 500)]
+    [InlineData("7/500 7/100 30/100", 30, 500)]
+    public void Each_limit_is_judged_by_itself_so_that_none_goes_down(string history, long ms, long bytes)
+    {
+        TopicState[] states =
+        [
+            .. history.Split(' ').Select(static state => state.Split('/').Select(long.Parse).ToList())
+                .Select(static (limits, index) => StateOf("A:0-5:7", index) with { Limits = new(limits[0], limits[1], "delete") }),
+        ];
+
+        Assert.Equal(new TopicLimits(ms, bytes, "delete"), new EarlierLimits(states, defaults: null).Limits);
+    }
+
+    [Theory]
     [InlineData("copying:backup/x")]
     [InlineData("copying:backup/a%2Fb~original/tUhPDcXgTYqq51kyxS8Cjg")]
     [InlineData("copying:backup/c~since.12~run.7~original/tUhPDcXgTYqq51kyxS8Cjg")]
