@@ -23,6 +23,9 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
 
     private const string UseCopy = "For a copy, use barnabas restore with --as.";
 
+    private const string OpenTransaction =
+        "A transaction is open in the topic. Stop its producers, and run the command again when the transaction has ended.";
+
     private static readonly ListOffsetsOptions Committed = new() { IsolationLevel = IsolationLevel.ReadCommitted };
 
     private readonly TopicHold _hold = new(site, present, plan with { IsHold = true });
@@ -116,7 +119,7 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
         long[] stable = await site.Present.OffsetsAsync(OffsetSpec.Latest, all, Committed).ConfigureAwait(false);
         if (!stable.SequenceEqual(ends))
         {
-            throw Refusal("A transaction is open in the topic. Stop its producers, and run the command again when the transaction has ended.");
+            throw Refusal(OpenTransaction);
         }
 
         site.Run.Context.Error.WriteLine($"Waiting for a restore point with the last records and offsets of {Name}.");
@@ -147,6 +150,7 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
             await chain.ReadCommittedAsync(progress.Show).LongCountAsync(Cancellation).ConfigureAwait(false);
         }
 
+        await RequireEndedAsync(copy.Undecided).ConfigureAwait(false);
         await RequireStoppedAsync(groups).ConfigureAwait(false);
         if (groups.Damage is [])
         {
@@ -188,6 +192,25 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
         }
 
         throw Refusal($"The backup makes no consistent restore point with the topic. {flaw ?? "See barnabas restore --verify."}");
+    }
+
+    /// <summary>
+    /// The stable offset never lies below the log's start, so it hides an open transaction in an emptied partition.
+    /// That transaction could still commit, after its records have been left out.
+    /// </summary>
+    private async Task RequireEndedAsync(IReadOnlyList<AbortReport> undecided)
+    {
+        if (undecided.Count == 0)
+        {
+            return;
+        }
+
+        var partitions = undecided.Select(one => new TopicPartition(Name, one.Partition)).Distinct();
+        var described = await site.Admin.DescribeProducersAsync(partitions, null, Cancellation).ConfigureAwait(false);
+        if (described.EnsureSuccess().Any(static one => one.Value.Any(static producer => producer.TransactionStartOffset is not null)))
+        {
+            throw Refusal(OpenTransaction);
+        }
     }
 
     /// <summary>The new topic would keep fewer replicas for good.</summary>

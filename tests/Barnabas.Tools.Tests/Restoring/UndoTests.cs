@@ -2,6 +2,7 @@ using System.Text.Json;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Producing;
+using Barnabas.Protocol.Copying;
 using Barnabas.Tools.Tests.Running;
 using static Barnabas.Tools.Tests.Restoring.UndoBench;
 
@@ -113,6 +114,26 @@ public sealed class UndoTests
         Assert.Contains("  barnabas topics set orders retention.ms=7200000", said);
         await UndoPageTests.AwaitRetentionAsync(site);
         Assert.Equal([(0, "young"), (1, "old"), (2, "last")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task An_open_transaction_prevents_the_replacement_even_if_its_records_were_deleted()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.WriteAsync(Orders, "a0");
+        await using var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
+        await payer.InitTransactionsAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "open");
+        (await UndoPageTests.RunAsync(site, "topics empty orders --yes")).Succeeded();
+
+        Assert.Contains("A transaction is open", (await site.UndoAsync()).Failed().Error);
+
+        await payer.CommitTransactionAsync();
+        await Poll.UntilAsync("the marker", LostCluster.Bound, async () => await site.EndAsync(Orders) == 3);
+        await site.UntilSetAsync(MirrorSetting.Key, null);
+        (await site.UndoAsync()).Succeeded();
+        Assert.Equal([(0, "a0"), (1, "open")], await site.ReadAsync(Orders));
     }
 
     [Fact]
