@@ -11,7 +11,8 @@ internal static class RecoveryPreview
     /// <param name="chain">What the backup has.</param>
     /// <param name="present">The cluster's topic, if its records will be saved and copied too, or if it is being filled.</param>
     /// <param name="isDryRun">Whether no result follows.</param>
-    public static void Show(Invocation run, TopicChain chain, TopicState? present, bool isDryRun)
+    /// <returns>The ranges that it has shown.</returns>
+    public static RestoredRanges Show(Invocation run, TopicChain chain, TopicState? present, bool isDryRun)
     {
         RestoredRanges ranges = present switch
         {
@@ -19,12 +20,12 @@ internal static class RecoveryPreview
             { IsIncomplete: true } => chain.Ranges.From(present),
             _ => chain.RangesWith(present),
         };
-        RestoreText.Preview(run.Results, chain, ranges, isDryRun);
+        RestoreText.Preview(run, chain, ranges, isDryRun);
         TopicCopy first = chain.First;
         bool isNewcomer = present is { IsIncomplete: false } && present.Topic.Id != first.Topic.Id;
         if (!isNewcomer && chain.Parts.Count == 1)
         {
-            return;
+            return ranges;
         }
 
         string name = first.Topic.Name;
@@ -40,6 +41,8 @@ internal static class RecoveryPreview
             run.Results.Tell($"The deleted topic had {Count(first.Partitions.Count, "partition")}, and the new one {count}. "
                 + $"The result has {ranges.Partitions.Count}, and a key may have records in two of them.");
         }
+
+        return ranges;
     }
 
     public static void EndDryRun(Invocation run, TopicGroups groups)

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Restoring;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Tools.Presenting;
+using Barnabas.Tools.Running;
 using static Barnabas.Broker.Restoring.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
@@ -58,15 +59,24 @@ internal static class RestoreText
     }
 
     /// <summary>Shows which records a restore of one topic would write. JSON gets the ranges only if no result follows.</summary>
-    public static void Preview(Presenter results, TopicChain chain, RestoredRanges ranges, bool isDryRun)
+    public static void Preview(Invocation run, TopicChain chain, RestoredRanges ranges, bool isDryRun)
     {
+        Presenter results = run.Results;
         TopicCopy copy = chain.First;
         string flaw = copy.Point.Flaw is { } reason ? $" Partitions may be older than that, and transactions partial. {reason}" : "";
         results.Tell(copy.Joined?.States[0].Kept is { } first && first.Round != copy.Point.Round
             ? $"Restore points {first.Round} to {copy.Point.Round} have {copy.Topic.Name} "
                 + $"from {Time(first.TakenAtMs)} to {Time(copy.Point.TakenAtMs)}.{flaw}"
             : $"Restore point {copy.Point.Round} has {copy.Topic.Name} as of {Time(copy.Point.TakenAtMs)}.{flaw}");
-        results.Tell(ranges.Partitions.Select(one => copy.Joined is null ? Describe(one) : DescribeJoined(one)));
+        if (results.Form == OutputForm.Table && run.HasChosenForm)
+        {
+            results.Show(Partitions(ranges.Partitions), static _ => { });
+        }
+        else
+        {
+            results.Tell(ranges.Partitions.Select(one => copy.Joined is null ? Describe(one) : DescribeJoined(one)));
+        }
+
         results.Tell([.. GapsOf(copy.Topic.Name, ranges), .. chain.Damage, .. copy.Others]);
         if (isDryRun)
         {

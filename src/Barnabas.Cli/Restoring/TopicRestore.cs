@@ -63,7 +63,7 @@ internal sealed class TopicRestore(Connection connection)
             }
         }
 
-        RecoveryPreview.Show(run, plan.Chain, plan.Replaced, request.IsDryRun);
+        RestoredRanges previewed = RecoveryPreview.Show(run, plan.Chain, plan.Replaced, request.IsDryRun);
         run.Results.Tell(limits.Describe(name));
         TopicGroups groups = await plan.Chain.ReadGroupsAsync().ConfigureAwait(false);
         if (site is null || request.IsDryRun)
@@ -73,9 +73,19 @@ internal sealed class TopicRestore(Connection connection)
             return 0;
         }
 
-        TopicState? present = await RequireReplaceableAsync(site, plan.Replaced).ConfigureAwait(false);
-        var recovery = new TopicRecovery(site, plan.Mark, _confirmation) { Policy = limits.Policy };
-        await recovery.RunAsync(plan.Chain, groups, present).ConfigureAwait(false);
+        try
+        {
+            TopicState? present = await RequireReplaceableAsync(site, plan.Replaced).ConfigureAwait(false);
+            var recovery = new TopicRecovery(site, plan.Mark, _confirmation) { Policy = limits.Policy };
+            await recovery.RunAsync(plan.Chain, groups, present).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            // A script reads the preview of a refused restore, for example to weigh the holes before it accepts the loss.
+            RestoreText.ShowJson(run.Results, previewed);
+            throw;
+        }
+
         NameLaterGaps();
         return 0;
 

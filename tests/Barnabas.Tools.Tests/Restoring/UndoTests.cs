@@ -96,6 +96,20 @@ public sealed class UndoTests
     }
 
     [Fact]
+    public async Task A_refused_restore_shows_its_preview_in_the_chosen_form()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.WriteAsync(Orders, "a0", "a1");
+        await site.NextPointAsync();
+
+        string json = (await RunAsync(site, "restore --topic orders --since start --output json")).Failed().Out;
+        string table = (await RunAsync(site, "restore --topic orders --since start --output table")).Failed().Out;
+
+        Assert.Equal(2, JsonElement.Parse(json)[0].GetProperty("end").GetInt64());
+        Assert.Matches("Start.*End.*Lost", table);
+    }
+
+    [Fact]
     public async Task A_limit_that_would_delete_restored_records_stays_lifted()
     {
         await using var site = await LostCluster.StartAsync(1);
