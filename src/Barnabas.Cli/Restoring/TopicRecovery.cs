@@ -57,23 +57,43 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
             await confirmation.RequireAsync(site.Run, $"creates {Name} again with its saved records").ConfigureAwait(false);
         }
 
-        for (int attempt = 0; attempt < MaxReplacements; attempt++)
+        (TopicFill fill, Guid id, chain, groups) =
+            await CreateAsync(chain, groups, present, brokers, mayReplace).ConfigureAwait(false);
+        await FillAsync(fill, id, chain, groups, chain.Ranges).ConfigureAwait(false);
+    }
+
+    /// <summary>Creates the topic to fill, after deleting each topic that has its name.</summary>
+    private async Task<(TopicFill, Guid, TopicChain, TopicGroups)> CreateAsync(
+        TopicChain chain, TopicGroups groups, TopicState? present, int brokers, bool mayReplace)
+    {
+        bool hasDeleted = false;
+        try
         {
-            if (present is not null)
+            for (int attempt = 0; attempt < MaxReplacements; attempt++)
             {
-                (chain, groups) = await DeleteAsync(chain, groups, present, asks: attempt == 0).ConfigureAwait(false);
-                site.Run.Context.Error.WriteLine($"The backup has all of {Name}, which is now deleted.");
-            }
+                if (present is not null)
+                {
+                    (chain, groups) = await DeleteAsync(chain, groups, present, asks: attempt == 0).ConfigureAwait(false);
+                    hasDeleted = true;
+                    site.Run.Context.Error.WriteLine($"The backup has all of {Name}, which is now deleted.");
+                }
 
-            var fill = new TopicFill(site, mark.ForFilling, chain);
-            if (await fill.CreateAsync(brokers).ConfigureAwait(false) is { } id)
-            {
-                await FillAsync(fill, id, chain, groups, chain.Ranges).ConfigureAwait(false);
-                return;
-            }
+                var fill = new TopicFill(site, mark.ForFilling, chain);
+                if (await fill.CreateAsync(brokers).ConfigureAwait(false) is { } id)
+                {
+                    return (fill, id, chain, groups);
+                }
 
-            present = mayReplace ? await NewcomerAsync(chain).ConfigureAwait(false) : throw Occupied(Name);
-            site.Run.Context.Error.WriteLine($"A client has created {Name} again. Its records will follow the others.");
+                present = mayReplace ? await NewcomerAsync(chain).ConfigureAwait(false) : throw Occupied(Name);
+                site.Run.Context.Error.WriteLine($"A client has created {Name} again. Its records will follow the others.");
+            }
+        }
+        catch when (hasDeleted)
+        {
+            // A client's new topic has no mark, so neither the status nor its producers show that anything is missing.
+            site.Run.Context.Error.WriteLine($"The restore is unfinished: the earlier records of {Name} are only in the backup, "
+                + $"unless another command has restored them. Finish it with barnabas undo {Name} --config FILE.");
+            throw;
         }
 
         throw new ToolException(

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Restoring;
 using Barnabas.Client;
+using Barnabas.Client.Producing;
 using Barnabas.Protocol.Copying;
 using static Barnabas.Tools.Tests.Restoring.UndoBench;
 
@@ -95,6 +96,27 @@ public sealed class InterruptedUndoTests
 
         Assert.Equal([.. All, (4, "c0")], await site.ReadAsync(Orders));
         Assert.Equal(3, await site.CommittedAsync());
+    }
+
+    [Fact]
+    public async Task A_refusal_after_the_deletion_says_that_the_restore_is_unfinished()
+    {
+        await using var site = await MistakeAsync(wasDeleted: false);
+        await using var undo = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
+        await site.UntilGoneAsync("orders");
+        await site.Kafka.CreateTopicAsync("orders", 1);
+        await using var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
+        await payer.InitTransactionsAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "c0");
+
+        Assert.Contains("the earlier records of orders are only in the backup", (await undo.ThawAsync()).Failed().Error);
+
+        await payer.CommitTransactionAsync();
+        await Poll.UntilAsync("the marker", LostCluster.Bound, async () => await site.EndAsync(Orders) == 2);
+        await site.UntilSetAsync(MirrorSetting.Key, null);
+        (await site.UndoAsync()).Succeeded();
+        Assert.Equal([.. All, (4, "c0")], await site.ReadAsync(Orders));
     }
 
     [Fact]
