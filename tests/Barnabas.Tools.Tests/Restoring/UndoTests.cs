@@ -39,6 +39,22 @@ public sealed class UndoTests
         Assert.Contains("nothing to undo", (await site.UndoAsync()).Succeeded().Out);
     }
 
+    [Fact]
+    public async Task The_last_lines_name_the_lost_records_of_a_partition_that_was_empty_at_the_point()
+    {
+        await using var site = await LostCluster.StartAsync(1, OnlyOnDemand);
+        var second = new TopicPartition("orders", 1);
+        await site.Kafka.CreateTopicAsync("orders", 2);
+        await site.WriteAsync(Orders, "a0");
+        await SaveAsync(site);
+        await site.WriteAsync(second, "lost", "lost", "b2");
+        (await site.Kafka.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [Orders] = 1, [second] = 2 })).EnsureSuccess();
+
+        string[] lines = (await site.UndoAsync()).Succeeded().Lines;
+
+        Assert.Equal(["orders-1 has offsets 2 to 2.", "orders-1 has a gap: no restore point has offsets 0 to 1."], lines[^2..]);
+    }
+
     [Theory]
     [InlineData("undo orders")]
     [InlineData("restore --topic orders")]

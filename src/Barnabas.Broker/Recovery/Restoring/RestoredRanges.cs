@@ -2,7 +2,7 @@ namespace Barnabas.Broker.Restoring;
 
 /// <summary>The offsets that a restored topic has. Immutable.</summary>
 /// <param name="Partitions">In the order of their numbers.</param>
-/// <param name="Gaps">The holes whose records were deleted before any point had them.</param>
+/// <param name="Gaps">The offsets that were deleted before any point had them: holes, or those before a partition's start.</param>
 internal sealed record RestoredRanges(IReadOnlyList<PartitionReport> Partitions, IReadOnlyList<(int Partition, Hole Hole)> Gaps)
 {
     /// <summary>What a point, or the cluster, has of a topic.</summary>
@@ -49,7 +49,7 @@ internal sealed record RestoredRanges(IReadOnlyList<PartitionReport> Partitions,
     /// <summary>Leaves out the offsets below the starts of a topic that is already being filled.</summary>
     public RestoredRanges From(TopicState filling)
     {
-        return new RestoredRanges([.. Partitions.Select(Clip)], [.. Gaps.Where(gap => gap.Hole.End > StartOf(gap.Partition))]);
+        return new RestoredRanges([.. Partitions.Select(Clip)], [.. Gaps.Where(gap => gap.Hole.End >= StartOf(gap.Partition))]);
 
         long StartOf(int partition) => filling.Copies.GetValueOrDefault(partition)?.Start ?? 0;
 

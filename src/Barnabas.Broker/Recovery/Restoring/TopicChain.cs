@@ -120,7 +120,17 @@ internal sealed class TopicChain
         static long SizeOf(TopicCopy part) => part.Partitions.Sum(static report => report.End - report.Start);
     }
 
-    private static RestoredRanges RangesOf(TopicCopy part) => new(part.Partitions, [.. part.Gaps]);
+    /// <summary>If the first point has no records of a partition, those that no point has saved lie before its start.</summary>
+    private static IEnumerable<(int, Hole)> LeadingGapsOf(TopicCopy part) =>
+        from report in part.Partitions
+        where part.Joined is not null
+        let end = part.Joined!.States[0].Copies.GetValueOrDefault(report.Partition)?.End ?? 0
+        where end < report.Start
+        select (report.Partition, new Hole(end, report.Start));
+
+    /// <summary>What a later part lacks at its start becomes a hole when it follows the others.</summary>
+    private RestoredRanges RangesOf(TopicCopy part) =>
+        new(part.Partitions, part == First ? [.. LeadingGapsOf(part), .. part.Gaps] : [.. part.Gaps]);
 
     /// <summary>The checksum does not cover the base offset.</summary>
     private static byte[] Shifted(ReadOnlyMemory<byte> batch, long shift)
