@@ -22,6 +22,7 @@ public static class ScenarioCatalog
         new ConsumerRound("consumer-round-1000", records: 1000),
         new WholeProduce(),
         new WholeProduceAndFetch(),
+        new WholeReplicatedProduce(),
         new WholeGroupRequest(commits: false),
         new WholeGroupRequest(commits: true),
         new AllMetadata(),

@@ -49,7 +49,7 @@ public sealed partial class Partition
         watch.Add(asked);
         if (Polls.GetOrCreateValue(this).TryAdd(wait, asked.Watch!))
         {
-            watch.Await(wait, watch.BeginRead());
+            watch.Await(wait, watch.BeginRead([]));
             asked.Watch!.Subscribe(_consumers);
         }
     }

@@ -130,7 +130,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
                 });
                 foreach (var partition in chunk)
                 {
-                    found(partition, answers.GetValueOrDefault(partition.Topic)?.Find(answer => answer.PartitionIndex == partition.Index && answer.ErrorCode == ErrorCode.None)?.Offset);
+                    found(partition, OffsetIn(answers.GetValueOrDefault(partition.Topic), partition.Index));
                 }
             }
 
@@ -174,6 +174,19 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         {
             await ForController.DisposeAsync();
         }
+    }
+
+    private static long? OffsetIn(List<ListOffsetsResponse.ListOffsetsPartitionResponse>? answers, int index)
+    {
+        for (int i = 0; i < answers?.Count; i++)
+        {
+            if (answers[i].PartitionIndex == index && answers[i].ErrorCode == ErrorCode.None)
+            {
+                return answers[i].Offset;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>The partitions of a topic must be adjacent.</summary>

@@ -193,7 +193,7 @@ internal sealed class ShardLoop<TShard>
         {
             reply.Fail(Unavailable);
         }
-        else if (!Run(decision => request(_shard, decision, reply)))
+        else if (!Run(static (shard, decision, asked) => asked.request(shard, decision, asked.reply), (request, reply)))
         {
             reply.Fail(ErrorCode.UnknownServerError);
         }
@@ -207,8 +207,10 @@ internal sealed class ShardLoop<TShard>
         }
     }
 
+    private bool Run(Action<Decision> @event) => Run(static (_, decision, run) => run(decision), @event);
+
     /// <summary>Handles one event. Returns false if the shard threw; none of the event is carried out then.</summary>
-    private bool Run(Action<Decision> @event)
+    private bool Run<TState>(Action<TShard, Decision, TState> @event, TState state)
     {
         if (_state is not (ShardState.Active or ShardState.Closed))
         {
@@ -218,7 +220,7 @@ internal sealed class ShardLoop<TShard>
         var decision = new Decision(_clock.NowMs, _topics) { ElapsedMs = _clock.ElapsedMs, MaxBatchBytes = _log.MaxBatchBytes };
         try
         {
-            @event(decision);
+            @event(_shard, decision, state);
         }
         catch (Exception failure)
         {

@@ -56,6 +56,9 @@ public ref struct MessageReader
     /// <summary>The bytes to reserve for each element.</summary>
     internal int CostOfElement { get; init; }
 
+    /// <summary>Set for the requests that a connection repeats.</summary>
+    internal RecentNames? Names { get; init; }
+
     public bool ReadBoolean() => Take(1)[0] != 0;
 
     public sbyte ReadInt8() => (sbyte)Take(1)[0];
@@ -371,11 +374,13 @@ public ref struct MessageReader
         Reserve((long)length * CostOfStringByte);
 
         // The second check is for malformed UTF-8, which takes up to three times its size when it is written again.
-        string? text = RefusesLongStrings && length > StringLimit.MaxBytes ? null : Encoding.UTF8.GetString(Take(length));
+        string? text = RefusesLongStrings && length > StringLimit.MaxBytes ? null : Decode(Take(length));
         return text is null || (RefusesLongStrings && StringLimit.IsExceededBy(text))
             ? throw ProtocolException.StringTooLong(field, text is null ? length : Encoding.UTF8.GetByteCount(text), _position)
             : text;
     }
+
+    private readonly string Decode(ReadOnlySpan<byte> utf8) => Names?.Decode(utf8) ?? Encoding.UTF8.GetString(utf8);
 
     private ReadOnlyMemory<byte> TakeMemory(int count)
     {

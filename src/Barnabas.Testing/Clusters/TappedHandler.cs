@@ -99,6 +99,7 @@ internal sealed class TappedHandler(RequestTap tap, IApiHandler handler) : IApiH
                 IResponse? response = await SignalledAsync(handler.HandleAsync(context, body)).ConfigureAwait(false);
                 if (response is not null)
                 {
+                    context.KeepResponse();
                     (reply as FakeReply.ChangedReply)?.Change(response);
                 }
 

@@ -137,7 +137,7 @@ public sealed class FailedFlushTests : IDisposable
         watch.Add(asked);
         asked.Watch!.Subscribe(_partition.WatchersOf(isFollower));
         var wait = new FetchWait(bytes, Timeout.InfiniteTimeSpan, TimeProvider.System);
-        watch.Await(wait, watch.BeginRead());
+        watch.Await(wait, watch.BeginRead([]));
         return wait;
     }
 }

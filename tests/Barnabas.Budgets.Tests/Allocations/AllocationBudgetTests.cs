@@ -26,6 +26,7 @@ public sealed class AllocationBudgetTests
             long before = AllocatedBy(scenario);
             Run(scenario, scenario.Repetitions);
             long perOperation = (AllocatedBy(scenario) - before) / scenario.Repetitions;
+            TestContext.Current.TestOutputHelper?.WriteLine($"{perOperation} bytes an operation");
             Assert.True(perOperation <= budget, $"{name} allocates {perOperation} bytes an operation; its budget is {budget}.");
         }
         finally

@@ -3,6 +3,7 @@ using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Records;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -223,6 +224,24 @@ public sealed class ClusterHookTests
         await Assert.ThrowsAsync<TimeoutException>(() => end.WaitAsync(TimeSpan.FromMilliseconds(50)));
         signal.SetResult();
         Assert.Equal(3, await end);
+    }
+
+    [Fact]
+    public async Task Response_that_a_test_has_kept_stays_as_it_was_sent()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("orders");
+        await using var producer = kafka.CreateProducer<int, int>();
+        var kept = new TaskCompletionSource<ProduceResponse>();
+        kafka.Replies.Next(ApiKey.Produce, FakeReply.Change<ProduceResponse>(kept.SetResult));
+
+        for (int key = 0; key < 3; key++)
+        {
+            await producer.SendAsync(new ProducerRecord<int, int>("orders", key, key));
+        }
+
+        var partition = Assert.Single(Assert.Single((await kept.Task).Responses).PartitionResponses);
+        Assert.Equal((ErrorCode.None, 0), (partition.ErrorCode, partition.BaseOffset));
     }
 
     [Fact]

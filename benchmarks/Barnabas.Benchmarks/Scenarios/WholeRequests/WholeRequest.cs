@@ -9,6 +9,7 @@ internal abstract class WholeRequest : IScenario
     protected const string Topic = "orders";
 
     private readonly List<PreparedRequest> _requests = [];
+    private string _address = "";
 
     public abstract string Name { get; }
 
@@ -17,12 +18,17 @@ internal abstract class WholeRequest : IScenario
 
     public bool UsesOtherThreads => true;
 
+    /// <summary>Each of them has a replica of the partition, and the requests go to its leader.</summary>
+    protected virtual int Brokers => 1;
+
     protected KafkaCluster Cluster { get; private set; } = null!;
 
     public void SetUp() => Task.Run(async () =>
     {
-        Cluster = await KafkaCluster.StartAsync();
+        Cluster = await KafkaCluster.StartAsync(Brokers);
         await Cluster.CreateTopicAsync(Topic, 1);
+        var leader = (await Cluster.Admin.DescribeTopicsAsync([Topic]))[Topic].Value.Partitions[0].Leader!;
+        _address = $"{leader.Host}:{leader.Port}";
         await PrepareAsync();
     }).GetAwaiter().GetResult();
 
@@ -51,7 +57,7 @@ internal abstract class WholeRequest : IScenario
 
     protected PreparedRequest Prepare(IRequest request, short version)
     {
-        _requests.Add(new PreparedRequest(Cluster.BootstrapServers, request, version));
+        _requests.Add(new PreparedRequest(_address, request, version));
         return _requests[^1];
     }
 }

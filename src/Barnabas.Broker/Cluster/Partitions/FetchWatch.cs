@@ -98,8 +98,8 @@ internal sealed class FetchWatch
         }
     }
 
-    /// <summary>Returns the partitions to read. They stay due until <see cref="EndRead"/>, so a read that fails loses nothing.</summary>
-    public FetchRound BeginRead()
+    /// <summary>Adds the partitions to read to a list. They stay due until <see cref="EndRead"/>, so a read that fails loses nothing.</summary>
+    public FetchRound BeginRead(List<FetchedPartition> partitions)
     {
         lock (_gate)
         {
@@ -108,7 +108,7 @@ internal sealed class FetchWatch
                 _due.Sort(static (one, other) => one.Order.CompareTo(other.Order));
             }
 
-            var partitions = new List<FetchedPartition>(_due.Count);
+            partitions.EnsureCapacity(_due.Count);
             foreach (var partition in _due)
             {
                 if (!partition.IsClosed)
@@ -117,7 +117,7 @@ internal sealed class FetchWatch
                 }
             }
 
-            return new(partitions, _changesAtLastRead = _changes, _bytes);
+            return new(_changesAtLastRead = _changes, _bytes);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Groups;
 using Barnabas.Protocol.Apis;
@@ -19,13 +20,14 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
 
     public short HighestVersion => TRequest.HighestVersion;
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
         context.Memory?.Reserve(body.Length);
 
         // The parameter would otherwise keep the frame alive while the request waits.
         body = body.ToArray();
-        var request = RequestBody.Decode<TRequest>(body, context.ApiVersion, context.Memory);
+        var request = RequestBody.DecodeInto(new TRequest(), body, context);
         context.ReleaseBody();
         if (context.Authorizer is not null && Authorize(context, request) is { } refusal)
         {

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Peers;
+using Barnabas.Coordination.Groups;
 using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Copying;
@@ -12,9 +14,14 @@ namespace Barnabas.Broker.Groups;
 /// <summary>The groups that this broker coordinates. Coordinators that are still loading are left out. Thread-safe.</summary>
 internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, MemoryBudget memory, Func<MetadataImage> image, NodeTasks tasks)
 {
+    private readonly ConditionalWeakTable<GroupShard, StrongBox<ShardSample?>> _spares = [];
+
     public void Declare(Instruments instruments, bool isLagByTopic)
     {
-        SampleCache<Figures> cache = new(new Figures([], [], 0), TakeAsync, tasks);
+        SampleCache<Figures> cache = new(new Figures([], [], 0), TakeAsync, tasks)
+        {
+            Retire = static figures => Array.ForEach(figures.Shards, static shard => shard.Retire()),
+        };
         instruments.BeforeCollecting(cache.RefreshAsync);
         instruments.Gauges(
             "barnabas.groups",
@@ -26,7 +33,7 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, Memory
         instruments.Gauges(
             "kafka.consumergroup.current_offset",
             "A group's committed offset.",
-            () => ByPartition(cache.Latest.Commits, static one => one.Commit.Offset, static one => one.Commit.Lag));
+            () => ByPartition(static figures => figures.Commits, static one => one.Commit.Offset, static one => one.Commit.Lag));
 
         // Never both kinds of series, because every query that sums the metric would count the lag twice.
         instruments.Gauges(
@@ -56,8 +63,9 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, Memory
             "Offsets from a group's commit to the log start offset.",
             () => Totals(static total => total.DeletedUnread));
 
-        IEnumerable<Measurement<long>> Each(Func<GroupSample, long> read) => cache.Latest.Shards.SelectMany(static shard => shard.Groups)
-            .Select(group => Instruments.Series(read(group), "consumergroup", group.Id));
+        IEnumerable<Measurement<long>> Each(Func<GroupSample, long> read) => cache.Read(figures => figures.Shards
+            .SelectMany(static shard => shard.Groups)
+            .Select(group => Instruments.Series(read(group), "consumergroup", group.Id)));
 
         IEnumerable<Measurement<long>> Sums() =>
             ByTopic(static topic => topic.HasCommits && topic.Lag != ShardSample.Unknown, static topic => topic.Lag);
@@ -66,15 +74,16 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, Memory
             ByTopic(static topic => topic.Backlog != ShardSample.Unknown, read);
 
         IEnumerable<Measurement<long>> ByTopic(Func<ShardSample.TopicLag, bool> isKnown, Func<ShardSample.TopicLag, long> read) =>
-            instruments.Highest(cache.Latest.Topics.Where(isKnown), read)
-                .Select(topic => Instruments.Series(read(topic), "consumergroup", topic.Group, "topic", topic.Topic));
+            cache.Read(figures => instruments.Highest(figures.Topics.Where(isKnown), read)
+                .Select(topic => Instruments.Series(read(topic), "consumergroup", topic.Group, "topic", topic.Topic)));
 
         IEnumerable<Measurement<long>> Known(Func<NamedCommit, long> read) =>
-            ByPartition(cache.Latest.Commits.Where(one => read(one) != ShardSample.Unknown), read, read);
+            ByPartition(figures => figures.Commits.Where(one => read(one) != ShardSample.Unknown), read, read);
 
-        IEnumerable<Measurement<long>> ByPartition(IEnumerable<NamedCommit> commits, Func<NamedCommit, long> read, Func<NamedCommit, long> rank) =>
-            instruments.Highest(commits, rank).Select(one => new Measurement<long>(
-                read(one), new("consumergroup", one.Group), new("topic", one.Topic), new("partition", one.Commit.Partition)));
+        IEnumerable<Measurement<long>> ByPartition(
+            Func<Figures, IEnumerable<NamedCommit>> commitsOf, Func<NamedCommit, long> read, Func<NamedCommit, long> rank) =>
+            cache.Read(figures => instruments.Highest(commitsOf(figures), rank).Select(one => new Measurement<long>(
+                read(one), new("consumergroup", one.Group), new("topic", one.Topic), new("partition", one.Commit.Partition))));
     }
 
     private async Task<Figures> TakeAsync()
@@ -90,7 +99,10 @@ internal sealed class GroupMetrics(GroupCoordinator groups, GroupLag lag, Memory
                     counts.AddOrUpdate(kind, count, (_, others) => others + count);
                 }
 
-                samples.Enqueue(new ShardSample(shard, decision.Topics, [.. shard.Groups.All.Where(group => room.TryTake(shard, group))], IsReported));
+                StrongBox<ShardSample?> spare = _spares.GetValue(shard, static _ => new StrongBox<ShardSample?>());
+                ShardSample sample = Interlocked.Exchange(ref spare.Value, null) ?? new ShardSample(spare);
+                sample.Fill(shard, decision.Topics, [.. shard.Groups.All.Where(group => room.TryTake(shard, group))], IsReported);
+                samples.Enqueue(sample);
             },
             PeerQuestions.RequestTimeout,
             tasks.Time).ConfigureAwait(false);

@@ -4,6 +4,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using OffsetCommitRequestPartition = Barnabas.Protocol.Messages.OffsetCommitRequest.OffsetCommitRequestPartition;
 using OffsetCommitRequestTopic = Barnabas.Protocol.Messages.OffsetCommitRequest.OffsetCommitRequestTopic;
+using OffsetCommitResponseTopic = Barnabas.Protocol.Messages.OffsetCommitResponse.OffsetCommitResponseTopic;
 
 namespace Barnabas.Broker.Groups;
 
@@ -32,8 +33,7 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
     protected override async Task<OffsetCommitResponse> AnswerAsync(RequestContext context, OffsetCommitRequest request)
     {
         var response = new ResponseBuilder();
-        var asked = request.Topics;
-        var existing = Existing(context, asked, image(), response);
+        var existing = Existing(context, request.Topics, image(), response);
         if (existing.Count == 0)
         {
             return response.Message;
@@ -64,7 +64,8 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
         {
             foreach (var topic in committed.Topics)
             {
-                response.PartitionsOf(topic.Name, byId ? topic.TopicId : Guid.Empty).AddRange(topic.Partitions);
+                topic.TopicId = byId ? topic.TopicId : Guid.Empty;
+                response.Add(topic);
             }
         }
         else
@@ -82,7 +83,7 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
     private static List<OffsetCommitRequestTopic> Existing(RequestContext context, List<OffsetCommitRequestTopic> asked, MetadataImage current, ResponseBuilder response)
     {
         bool byId = context.ApiVersion >= FirstVersionWithTopicIds;
-        List<OffsetCommitRequestTopic> existing = [];
+        List<OffsetCommitRequestTopic> existing = new(asked.Count);
         foreach (var topic in asked)
         {
             if (context.RefusalOfTopic(Right.ReadTopic, byId ? null : topic.Name, topic.TopicId) is not ErrorCode.None and var refusal)
@@ -98,51 +99,74 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
                 continue;
             }
 
-            var there = topic.Partitions.FindAll(partition => known.Partition(partition.PartitionIndex) is not null);
-            if (there.Count < topic.Partitions.Count)
+            topic.Name = known.Name;
+            RefuseUnknownPartitions(response, topic, known);
+            topic.TopicId = known.Id;
+            if (topic.Partitions.Count > 0)
             {
-                Refuse(
-                    response,
-                    new() { Name = known.Name, TopicId = topic.TopicId },
-                    topic.Partitions.FindAll(partition => known.Partition(partition.PartitionIndex) is null),
-                    ErrorCode.UnknownTopicOrPartition);
-            }
-
-            if (there.Count > 0)
-            {
-                existing.Add(new() { Name = known.Name, TopicId = known.Id, Partitions = there });
+                existing.Add(topic);
             }
         }
 
         return existing;
     }
 
-    private static void Refuse(ResponseBuilder response, OffsetCommitRequestTopic topic, List<OffsetCommitRequestPartition> partitions, ErrorCode error)
+    /// <summary>Removes those partitions from the request.</summary>
+    private static void RefuseUnknownPartitions(ResponseBuilder response, OffsetCommitRequestTopic topic, TopicImage known)
     {
-        var refused = response.PartitionsOf(topic.Name, topic.TopicId);
-        foreach (var partition in partitions)
+        List<OffsetCommitRequestPartition> partitions = topic.Partitions;
+        List<OffsetCommitRequestPartition>? unknown = null;
+        int kept = 0;
+        for (int i = 0; i < partitions.Count; i++)
         {
-            refused.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = error });
+            if (known.Partition(partitions[i].PartitionIndex) is null)
+            {
+                (unknown ??= []).Add(partitions[i]);
+            }
+            else
+            {
+                partitions[kept++] = partitions[i];
+            }
+        }
+
+        if (unknown is not null)
+        {
+            partitions.RemoveRange(kept, unknown.Count);
+            Refuse(response, topic, unknown, ErrorCode.UnknownTopicOrPartition);
         }
     }
 
-    /// <summary>Finds topics by a table, because a request can name tens of thousands.</summary>
+    private static void Refuse(ResponseBuilder response, OffsetCommitRequestTopic topic, List<OffsetCommitRequestPartition> partitions, ErrorCode error)
+    {
+        var refused = new OffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
+        foreach (var partition in partitions)
+        {
+            refused.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = error });
+        }
+
+        response.Add(refused);
+    }
+
+    /// <summary>Lists each topic once. From the second topic on it needs a table, because a request can name tens of thousands.</summary>
     private sealed class ResponseBuilder
     {
-        private readonly Dictionary<(string, Guid), OffsetCommitResponse.OffsetCommitResponseTopic> _topics = [];
+        private Dictionary<(string, Guid), OffsetCommitResponseTopic>? _topics;
 
         public OffsetCommitResponse Message { get; } = new();
 
-        public List<OffsetCommitResponse.OffsetCommitResponsePartition> PartitionsOf(string name, Guid id)
+        public void Add(OffsetCommitResponseTopic topic)
         {
-            if (!_topics.TryGetValue((name, id), out var topic))
+            if (Message.Topics is [var first, ..])
             {
-                topic = new() { Name = name, TopicId = id };
-                _topics.Add((name, id), topic);
-                Message.Topics.Add(topic);
+                _topics ??= new() { [(first.Name, first.TopicId)] = first };
+                if (!_topics.TryAdd((topic.Name, topic.TopicId), topic))
+                {
+                    _topics[(topic.Name, topic.TopicId)].Partitions.AddRange(topic.Partitions);
+                    return;
+                }
             }
 
-            return topic.Partitions;
+            Message.Topics.Add(topic);
         }
     }
 }

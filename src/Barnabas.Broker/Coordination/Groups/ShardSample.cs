@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups;
@@ -7,22 +8,31 @@ namespace Barnabas.Broker.Groups;
 
 /// <summary>
 /// What the metrics need of a shard's groups, in three arrays. An object for each offset would outlive a collection, and make that
-/// collection long. The shard's loop copies the figures, <see cref="GroupLag"/> adds the lag, and then the sample no longer changes.
+/// collection long. The shard's loop copies the figures, and <see cref="GroupLag"/> adds the lag. Then the sample does not change
+/// until it is retired. A later sample of the shard fills the same arrays, so that no collection has to copy them.
 /// </summary>
-internal sealed class ShardSample
+/// <param name="spare">Where the shard's retired sample waits.</param>
+internal sealed class ShardSample(StrongBox<ShardSample?> spare)
 {
     /// <summary>Stands for a figure that is unknown, because a leader did not respond.</summary>
     public const int Unknown = -1;
 
-    /// <summary>Runs on the shard's loop.</summary>
-    public ShardSample(GroupShard shard, ITopicCatalog catalog, List<Group> groups, Func<string, string, bool> isReported)
+    public List<GroupSample> Groups { get; } = [];
+
+    public List<TopicLag> Topics { get; } = [];
+
+    public List<Commit> Commits { get; } = [];
+
+    /// <summary>Fills a sample that is new or retired. Runs on the shard's loop.</summary>
+    public void Fill(GroupShard shard, ITopicCatalog catalog, List<Group> groups, Func<string, string, bool> isReported)
     {
         OffsetTable committed = shard.Offsets.Committed;
-        Groups = groups.ConvertAll(GroupSample.Of);
-        Topics = new(groups.Sum(group => committed.Of(group.Id).Count));
-        Commits = new(groups.Sum(group => committed.CountOf(group.Id)));
+        Resize(Groups, groups.Count);
+        Resize(Topics, groups.Sum(group => committed.Of(group.Id).Count));
+        Resize(Commits, groups.Sum(group => committed.CountOf(group.Id)));
         foreach (Group group in groups)
         {
+            Groups.Add(GroupSample.Of(group));
             HashSet<string>? subscribed = group.IsEmpty ? null : [.. group.TopicsToCommit];
             foreach (var (name, offsets) in committed.Of(group.Id))
             {
@@ -45,14 +55,26 @@ internal sealed class ShardSample
         }
     }
 
-    public List<GroupSample> Groups { get; }
-
-    public List<TopicLag> Topics { get; }
-
-    public List<Commit> Commits { get; }
+    /// <summary>Empties the sample, and leaves it for its shard. Nobody may read it afterwards.</summary>
+    public void Retire()
+    {
+        Groups.Clear();
+        Topics.Clear();
+        Commits.Clear();
+        Volatile.Write(ref spare.Value, this);
+    }
 
     /// <summary>In ascending order of their partitions.</summary>
     public Span<Commit> CommitsOf(in TopicLag topic) => CollectionsMarshal.AsSpan(Commits)[topic.Commits];
+
+    /// <summary>Keeps the array of an empty list unless that array is too small, or twice as large as needed.</summary>
+    private static void Resize<T>(List<T> list, int count)
+    {
+        if (list.Capacity < count || list.Capacity / 2 > count)
+        {
+            list.Capacity = count;
+        }
+    }
 
     /// <summary>Returns false if a fetch would return none of the offsets.</summary>
     private bool TryAddCommits(GroupShard shard, string topic, Guid topicId, PartitionOffsets offsets)

@@ -3,6 +3,7 @@ using Barnabas.Memory;
 using Barnabas.Metadata.Security;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Requests;
 
@@ -58,6 +59,8 @@ public sealed class ClientConnection(string listenerName, EndPoint? remote)
 
     /// <summary>The client id of the last request. The next one nearly always has the same id and can reuse the string.</summary>
     public string? LastClientId { get; set; }
+
+    internal RecentNames Names => field ??= new RecentNames();
 
     /// <summary>The name of the client's software, which clients send from ApiVersions v3 on (KIP-511).</summary>
     public string? SoftwareName { get; set; }

@@ -15,14 +15,7 @@ internal static class RepeatedNames
 {
     public const int MaxMentions = 4;
 
-    public static void Limit(IRequest request)
-    {
-        // The hot path allocates nothing here.
-        if (request is not (ProduceRequest or FetchRequest))
-        {
-            Limit(request, new Mentions([], scope: 0));
-        }
-    }
+    public static void Limit(IRequest request) => Limit(request, new Mentions([], scope: 0));
 
     private static void Limit(IRequest request, Mentions mentions)
     {
@@ -60,10 +53,10 @@ internal static class RepeatedNames
             case OffsetFetchRequest fetch:
                 fetch.Topics?.ForEach(topic => mentions.Of(topic.Name).Limit(topic.PartitionIndexes));
                 mentions.Limit(fetch.Groups, static group => group.Topics is null ? group.GroupId : null);
-                foreach (var group in fetch.Groups)
+                foreach (var group in fetch.Groups.Where(static group => group.Topics is not null))
                 {
                     var ofGroup = mentions.Of(group.GroupId);
-                    group.Topics?.ForEach(topic => ofGroup.Of($"{topic.Name}{topic.TopicId}").Limit(topic.PartitionIndexes));
+                    group.Topics!.ForEach(topic => ofGroup.Of($"{topic.Name}{topic.TopicId}").Limit(topic.PartitionIndexes));
                 }
 
                 break;

@@ -114,6 +114,7 @@ public sealed partial class RequestDispatcher : IRequestProcessor
 
         if (response is null)
         {
+            context.ReturnResponse();
             request.CompleteWithoutResponse();
             return;
         }
@@ -130,6 +131,7 @@ public sealed partial class RequestDispatcher : IRequestProcessor
         }
 
         response.Encode(writer, context.ApiVersion);
+        context.ReturnResponse();
         request.Complete(writer);
     }
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
@@ -21,13 +22,12 @@ public sealed partial class FetchContext
     private readonly FetchSessionCache _cache;
     private readonly FetchSession? _session;
     private readonly FetchSessionRequest _request;
-    private FetchTerms _terms;
+
+    /// <summary>The terms of a request that opens a session. Other requests save the space.</summary>
+    private StrongBox<FetchTerms>? _terms;
 
     /// <summary>Whether a session has the partitions, and goes on watching them after this request.</summary>
     private bool _isKept;
-
-    /// <summary>The latest result of every partition, if the response has to list them all.</summary>
-    private List<(FetchedPartition Partition, FetchPartitionResult Result)>? _all;
 
     private FetchContext(FetchSessionCache cache, FetchSession? session, FetchSessionRequest request)
     {
@@ -151,7 +151,7 @@ public sealed partial class FetchContext
             partition.HasNews(result, remember: true);
         }
 
-        var opened = _cache.TryCreate(_request, Watch, _terms);
+        var opened = _cache.TryCreate(_request, Watch, _terms?.Value ?? default);
         _isKept = opened is not null;
         return opened?.Id ?? FetchSession.InvalidId;
     }
@@ -159,9 +159,9 @@ public sealed partial class FetchContext
     /// <summary>Prepares the first read. Call <see cref="End"/> when the request is done.</summary>
     internal void Begin(in FetchTerms terms)
     {
-        _terms = terms;
         if (_session is null)
         {
+            _terms = _request.Epoch == FetchSession.InitialEpoch ? new StrongBox<FetchTerms>(terms) : null;
             Watch.Add(_request.Partitions is List<FetchedPartition> list ? CollectionsMarshal.AsSpan(list) : [.. _request.Partitions]);
             return;
         }
@@ -173,26 +173,16 @@ public sealed partial class FetchContext
     }
 
     /// <summary>Takes the results of a read, and returns those for the response: without a session, also the earlier ones of the partitions that are quiet.</summary>
-    internal List<(FetchedPartition Partition, FetchPartitionResult Result)> EndRead(
-        in FetchRound round, List<(FetchedPartition Partition, FetchPartitionResult Result)> results)
+    internal List<(FetchedPartition Partition, FetchPartitionResult Result)> EndRead(in FetchRound round, FetchLists lists)
     {
-        Watch.EndRead(round, results, keepsResults: _session is null);
+        Watch.EndRead(round, lists.Read, keepsResults: _session is null);
         if (_session is not null)
         {
-            return results;
+            return lists.Read;
         }
 
-        if (_all is null)
-        {
-            return _all = results;
-        }
-
-        foreach (var entry in results)
-        {
-            _all[(int)entry.Partition.Watch!.Order] = entry;
-        }
-
-        return _all;
+        lists.KeepRead();
+        return lists.All;
     }
 
     /// <summary>Stops watching the partitions, unless a session has them.</summary>

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
@@ -55,7 +56,17 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
     /// <summary>Followers need CLUSTER_ACTION, consumers READ on each topic: see <see cref="FetchRights"/>.</summary>
     private protected override FetchResponse? Authorize(RequestContext context, FetchRequest request) => null;
 
+    private protected override FetchRequest NewRequest() => Spares.Take<FetchRequest>();
+
     protected override ValueTask<FetchResponse?> AnswerAsync(RequestContext context, FetchRequest request)
+    {
+        var answer = BeginAsync(context, request);
+        Spares.Return(request);
+        return answer;
+    }
+
+    /// <summary>Copies all that the poll needs out of the request.</summary>
+    private ValueTask<FetchResponse?> BeginAsync(RequestContext context, FetchRequest request)
     {
         short version = context.ApiVersion;
         bool claimsToFollow = ReplicaIdOf(request, version) >= 0;
@@ -110,21 +121,24 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
     }
 
     /// <summary>Reads the partitions that are due, and again whenever enough bytes have arrived, until the time limit.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<FetchResponse?> PollAsync(RequestContext context, FetchContext fetch, FetchLimits limits, TimeSpan limit)
     {
         long began = _time.GetTimestamp();
         bool isExpired = limit <= TimeSpan.Zero;
+        var lists = Spares.Take<FetchLists>();
         try
         {
             while (true)
             {
-                var round = fetch.Watch.BeginRead();
-                if (_reader.TryRead(round.Partitions, limits, out var outcome) is not { } read)
+                var round = fetch.Watch.BeginRead(lists.Due);
+                var read = lists.Read;
+                if (!_reader.TryRead(lists.Due, limits, read, out var outcome))
                 {
-                    (read, outcome) = await OffloadReadAsync(context, round, limits).ConfigureAwait(false);
+                    outcome = await OffloadReadAsync(context, lists, limits).ConfigureAwait(false);
                 }
 
-                var results = fetch.EndRead(round, read);
+                var results = fetch.EndRead(round, lists);
                 if (outcome.RemoteWaitMs > 0)
                 {
                     // Without min bytes, a client would fetch in a tight loop during the download.
@@ -143,6 +157,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
                 context.ReleaseBody();
                 var left = limit - _time.GetElapsedTime(began);
                 using var wait = new FetchWait(MissingBytes(limits, outcome, read), left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
+                lists.EndRead();
                 using var watch = LongPolls.Watch(context, left, _time, wait, static wait => wait.Expire());
                 if (limits.ReplicaId >= 0)
                 {
@@ -163,6 +178,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
         finally
         {
             fetch.End();
+            Spares.Return(lists);
         }
     }
 
@@ -173,9 +189,8 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
             : limits.MinBytes - outcome.Bytes;
 
     /// <summary>Reads records that are not in memory, on a thread that may wait for the disk.</summary>
-    private Task<(List<(FetchedPartition, FetchPartitionResult)> Results, FetchOutcome Outcome)> OffloadReadAsync(
-        RequestContext context, FetchRound round, FetchLimits limits) =>
-        context.RunUnordered(() => (_reader.Read(round.Partitions, limits, out var outcome), outcome));
+    private Task<FetchOutcome> OffloadReadAsync(RequestContext context, FetchLists lists, FetchLimits limits) =>
+        context.RunUnordered(() => _reader.Read(lists.Due, limits, lists.Read));
 
     /// <summary>Down-conversion for old clients is slow, so it runs off the thread that serves the connections.</summary>
     private Task<FetchResponse> OffloadConclusionAsync(RequestContext context, FetchContext fetch, List<(FetchedPartition, FetchPartitionResult)> results) =>
@@ -183,7 +198,8 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
 
     private FetchResponse Conclude(RequestContext context, FetchContext fetch, List<(FetchedPartition Partition, FetchPartitionResult Result)> results)
     {
-        var response = new FetchResponse { SessionId = fetch.Conclude(results) };
+        var response = context.TakeResponse<FetchResponse>();
+        response.SessionId = fetch.Conclude(results);
         FetchResponse.FetchableTopicResponse? topic = null;
         foreach (var (partition, result) in results)
         {
@@ -194,7 +210,9 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
 
             if (topic is null || topic.TopicId != partition.Key.TopicId || topic.Topic != (partition.Key.Topic ?? ""))
             {
-                topic = new() { Topic = partition.Key.Topic ?? "", TopicId = partition.Key.TopicId };
+                topic = Spares.Take<FetchResponse.FetchableTopicResponse>();
+                topic.Topic = partition.Key.Topic ?? "";
+                topic.TopicId = partition.Key.TopicId;
                 response.Responses.Add(topic);
             }
 
@@ -210,16 +228,14 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
 
     private static FetchResponse.PartitionData ToMessage(FetchedPartition partition, FetchPartitionResult result)
     {
-        var data = new FetchResponse.PartitionData
-        {
-            PartitionIndex = partition.Key.Partition,
-            ErrorCode = result.Error,
-            HighWatermark = result.HighWatermark,
-            LastStableOffset = result.LastStableOffset,
-            LogStartOffset = result.LogStartOffset,
-            AbortedTransactions = result.AbortedTransactions,
-            Records = result.Records,
-        };
+        var data = Spares.Take<FetchResponse.PartitionData>();
+        data.PartitionIndex = partition.Key.Partition;
+        data.ErrorCode = result.Error;
+        data.HighWatermark = result.HighWatermark;
+        data.LastStableOffset = result.LastStableOffset;
+        data.LogStartOffset = result.LogStartOffset;
+        data.AbortedTransactions = result.AbortedTransactions;
+        data.Records = result.Records;
         if (result.PreferredReplica is { } preferred)
         {
             data.PreferredReadReplica = preferred;
@@ -272,16 +288,16 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
             }
         }
 
-        List<FetchKey> forgotten = [];
+        List<FetchKey>? forgotten = null;
         foreach (var topic in request.ForgottenTopicsData)
         {
             foreach (int index in topic.Partitions)
             {
-                forgotten.Add(byId ? FetchKey.ById(topic.TopicId, index) : FetchKey.ByName(topic.Topic, index));
+                (forgotten ??= []).Add(byId ? FetchKey.ById(topic.TopicId, index) : FetchKey.ByName(topic.Topic, index));
             }
         }
 
-        return new(request.SessionId, request.SessionEpoch, byId, isFollower, partitions, forgotten)
+        return new(request.SessionId, request.SessionEpoch, byId, isFollower, partitions, forgotten ?? (IReadOnlyList<FetchKey>)[])
         {
             Principal = client.PrincipalText,
             MemoryOwner = isFollower ? MemoryOwners.Followers : client.MemoryOwner,

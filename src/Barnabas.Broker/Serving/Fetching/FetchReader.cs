@@ -18,29 +18,32 @@ public sealed partial class FetchReader(PartitionTable partitions)
     }
 
     /// <summary>
-    /// Like <see cref="Read(IReadOnlyList{FetchedPartition}, FetchLimits, out FetchOutcome)"/>, but returns null instead of waiting for the disk.
+    /// Fills the empty list of results. Returns false instead of waiting for the disk, and the list is then empty again.
     /// </summary>
-    internal List<(FetchedPartition Partition, FetchPartitionResult Result)>? TryRead(IReadOnlyList<FetchedPartition> asked, FetchLimits limits, out FetchOutcome outcome)
+    internal bool TryRead(
+        IReadOnlyList<FetchedPartition> asked, FetchLimits limits, List<(FetchedPartition, FetchPartitionResult)> results, out FetchOutcome outcome)
     {
-        var results = new List<(FetchedPartition, FetchPartitionResult)>(asked.Count);
         using (DiskWaits.Refuse())
         {
             try
             {
                 outcome = Read(asked, limits, results);
-                return results;
+                return true;
             }
             catch (DiskWaitException)
             {
                 ReleaseRecords(results);
+                results.Clear();
                 outcome = default;
-                return null;
+                return false;
             }
         }
     }
 
-    private FetchOutcome Read(IReadOnlyList<FetchedPartition> asked, FetchLimits limits, List<(FetchedPartition, FetchPartitionResult)> results)
+    /// <summary>Fills the empty list of results, and may wait for the disk.</summary>
+    internal FetchOutcome Read(IReadOnlyList<FetchedPartition> asked, FetchLimits limits, List<(FetchedPartition, FetchPartitionResult)> results)
     {
+        results.Capacity = Math.Max(results.Capacity, asked.Count);
         int left = limits.MaxBytes;
         long bytes = 0;
         bool isUrgent = false;

@@ -52,6 +52,7 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
         foreach (var topic in request.Topics)
         {
             var topicResponse = new ListOffsetsResponse.ListOffsetsTopicResponse { Name = topic.Name };
+            topicResponse.Partitions.Capacity = topic.Partitions.Count;
             bool isAllowed = context.May(Right.DescribeTopic, topic.Name);
             foreach (var asked in topic.Partitions)
             {
@@ -188,7 +189,7 @@ public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<L
     /// <summary>Returns the partitions that are requested more than once. From v1 on, each of them gets a single error.</summary>
     private static Dictionary<TopicPartition, bool> DuplicatesIn(ListOffsetsRequest request)
     {
-        HashSet<TopicPartition> seen = new(request.Topics.Count);
+        HashSet<TopicPartition> seen = new(request.Topics.Sum(static topic => topic.Partitions.Count));
         Dictionary<TopicPartition, bool> twice = [];
         foreach (var topic in request.Topics)
         {

@@ -5,6 +5,7 @@ using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Transactions;
+using Barnabas.Memory;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
@@ -63,10 +64,12 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     /// <inheritdoc cref="ProducerMemory.HasRoom"/>
     internal delegate bool HasRoomForProducer(Partition partition, long producerId);
 
+    private protected override ProduceRequest NewRequest() => Spares.Take<ProduceRequest>();
+
     /// <summary>Also needs WRITE on each topic: see <see cref="TakeRefused"/>.</summary>
     private protected override ProduceResponse? Authorize(RequestContext context, ProduceRequest request) =>
         request.TransactionalId is { } id && IsTransactional(request) && !context.May(Right.WriteTransactionalId, id)
-            ? Answer(context, request, new() { Responses = request.TopicData.ConvertAll(static topic => Refused(topic, ErrorCode.TransactionalIdAuthorizationFailed)) })
+            ? Answer(context, request.Acks, new() { Responses = request.TopicData.ConvertAll(static topic => Refused(topic, ErrorCode.TransactionalIdAuthorizationFailed)) })
             : null;
 
     protected override ValueTask<ProduceResponse?> AnswerAsync(RequestContext context, ProduceRequest request)
@@ -79,62 +82,75 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     private List<ProduceResponse.TopicProduceResponse>? TakeRefused(RequestContext context, ProduceRequest request)
     {
         List<ProduceResponse.TopicProduceResponse>? refused = null;
-        request.TopicData.RemoveAll(topic =>
+        var topics = request.TopicData;
+        int allowed = 0;
+        for (int i = 0; i < topics.Count; i++)
         {
+            var topic = topics[i];
             var error = context.RefusalOfTopic(Right.WriteTopic, context.ApiVersion >= FirstVersionWithTopicIds ? null : topic.Name, topic.TopicId);
-            if (error != ErrorCode.None)
+            if (error == ErrorCode.None)
             {
-                (refused ??= []).Add(Refused(topic, error));
-                foreach (var data in topic.PartitionData)
-                {
-                    _refused.Note(context, RefusedSequences.BatchOf(topic, data), error);
-                }
+                topics[allowed++] = topic;
+                continue;
             }
 
-            return error != ErrorCode.None;
-        });
+            (refused ??= []).Add(Refused(topic, error));
+            foreach (var data in topic.PartitionData)
+            {
+                _refused.Note(context, RefusedSequences.BatchOf(topic, data), error);
+            }
+        }
+
+        topics.RemoveRange(allowed, topics.Count - allowed);
         return refused;
     }
 
     private async ValueTask<ProduceResponse?> ProduceRestAsync(RequestContext context, ProduceRequest request, List<ProduceResponse.TopicProduceResponse> refused)
     {
+        short acks = request.Acks;
         var response = await ProduceAsync(context, request).ConfigureAwait(false) ?? new();
         response.Responses.AddRange(refused);
-        return Answer(context, request, response);
+        return Answer(context, acks, response);
     }
 
+    /// <summary>Takes over the request, which the caller must not use again.</summary>
     private ValueTask<ProduceResponse?> ProduceAsync(RequestContext context, ProduceRequest request)
     {
+        short acks = request.Acks;
+        int timeoutMs = request.TimeoutMs;
         var found = new InlineArray16<Partition?>();
         var admission = Inspect(context.ApiVersion, request, found);
-        var validating = admission.Validated is { } validated ? _validate(context, validated, request.TimeoutMs) : null;
+        var validating = admission.Validated is { } validated ? _validate(context, validated, timeoutMs) : null;
         if (admission.TakesLong || validating is not null || admission.Beginning is { NeedsVerification: true })
         {
             var appending = AppendAfterAsync(context, request, validating, admission);
             context.HoldNextUntil(appending);
-            return AnswerAfterAsync(context, request, appending);
+            return AnswerAfterAsync(context, acks, timeoutMs, new ValueTask<ProducedBatches>(appending));
         }
 
         var appended = AppendAll(context, request, Turn.AtOnce, admission, found);
-        return appended.IsComplete ? new(Answer(context, request, appended.Response)) : AnswerAfterAsync(context, request, Task.FromResult(appended));
+        Spares.Return(request);
+        return appended.IsComplete
+            ? new(Answer(context, acks, appended.Response))
+            : AnswerAfterAsync(context, acks, timeoutMs, new ValueTask<ProducedBatches>(appended));
     }
 
     /// <summary>
     /// Waits for the pending appends, and with acks=all until their records are on all in-sync replicas. Later requests of the connection proceed meanwhile.
+    /// It must not have the request, whose records would keep the frame alive when that is no longer counted.
     /// </summary>
-    private async ValueTask<ProduceResponse?> AnswerAfterAsync(RequestContext context, ProduceRequest request, Task<ProducedBatches> appending)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ProduceResponse?> AnswerAfterAsync(RequestContext context, short acks, int timeoutMs, ValueTask<ProducedBatches> appending)
     {
         var appended = await appending.ConfigureAwait(false);
         await appended.FinishAsync().ConfigureAwait(false);
         if (appended.IsReplicated)
         {
-            // The records would keep the frame alive, which is no longer counted.
-            request.TopicData.ForEach(static topic => topic.PartitionData.ForEach(static data => data.Records = default));
             context.ReleaseBody();
-            await appended.CommitAsync(TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0))).ConfigureAwait(false);
+            await appended.CommitAsync(TimeSpan.FromMilliseconds(Math.Max(timeoutMs, 0))).ConfigureAwait(false);
         }
 
-        return Answer(context, request, appended.Response);
+        return Answer(context, acks, appended.Response);
     }
 
     /// <summary>
@@ -157,6 +173,9 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             ? await context.RunUnordered(() => AppendAll(context, request, Turn.OnDiskThread, admission, found: [])).ConfigureAwait(false)
             : AppendAll(context, request, Turn.AfterVerification, admission, found: []);
         await appended.WrittenAsync().ConfigureAwait(false);
+
+        // Whoever still has the request must not keep the frame alive while the records are replicated.
+        request.TopicData.ForEach(static topic => topic.PartitionData.ForEach(static data => data.Records = default));
         return appended;
     }
 
@@ -215,15 +234,17 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     private ProducedBatches AppendAll(
         RequestContext context, ProduceRequest request, Turn turn, Admission admission, ReadOnlySpan<Partition?> found)
     {
-        var produced = new ProducedBatches();
-        produced.Response.Responses.Capacity = request.TopicData.Count;
+        var produced = new ProducedBatches(context.TakeResponse<ProduceResponse>());
+        produced.Response.Responses.EnsureCapacity(request.TopicData.Count);
         var pass = new Pass(context, request, admission, turn, produced);
         var transaction = CheckTransaction(request);
         int position = 0;
         foreach (var topic in request.TopicData)
         {
-            var topicResponse = new ProduceResponse.TopicProduceResponse { Name = topic.Name, TopicId = topic.TopicId };
-            topicResponse.PartitionResponses.Capacity = topic.PartitionData.Count;
+            var topicResponse = Spares.Take<ProduceResponse.TopicProduceResponse>();
+            topicResponse.Name = topic.Name;
+            topicResponse.TopicId = topic.TopicId;
+            topicResponse.PartitionResponses.EnsureCapacity(topic.PartitionData.Count);
             foreach (var data in topic.PartitionData)
             {
                 var partition = position < found.Length ? found[position++] : null;
@@ -247,7 +268,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     private static bool IsNotHere(ErrorCode error) =>
         error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotLeaderOrFollower or ErrorCode.KafkaStorageError;
 
-    private ProduceResponse? Answer(RequestContext context, ProduceRequest request, ProduceResponse response)
+    private ProduceResponse? Answer(RequestContext context, short acks, ProduceResponse response)
     {
         if (_refused.NeedsNewConnection(context))
         {
@@ -255,15 +276,15 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
                 "The node's memory budget had no room to keep the order of refused batches. The producer will send them again.");
         }
 
-        if (request.Acks != AcksNone)
+        if (acks != AcksNone)
         {
             _hints.AddTo(response, context);
             return response;
         }
 
         // The producer does not read a response. Closing its connection is the only way to report an error, and makes it refresh its metadata.
-        string failures = FailuresIn(response);
-        return failures.Length > 0 ? throw new ConnectionRefusedException($"Produce with acks=0 failed: {failures}") : null;
+        bool hasFailed = response.Responses.Exists(static topic => topic.PartitionResponses.Exists(static part => part.ErrorCode != ErrorCode.None));
+        return hasFailed ? throw new ConnectionRefusedException($"Produce with acks=0 failed: {FailuresIn(response)}") : null;
     }
 
     /// <summary>Transactional records need a transactional id.</summary>
@@ -327,7 +348,8 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             return Refused(data.Index, ErrorCode.None);
         }
 
-        var answer = new ProduceResponse.PartitionProduceResponse { Index = data.Index };
+        var answer = Spares.Take<ProduceResponse.PartitionProduceResponse>();
+        answer.Index = data.Index;
         if (partition.SchemaRules is not null && !batches.IsEmpty && ValidatedBatches.RefusalOf(admission.Validated, data, partition) is { } invalid)
         {
             produced.Refuse(answer, partition, invalid);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -11,7 +12,7 @@ namespace Barnabas.Broker.Producing;
 /// The response to one produce request while it is being built: appends may still be waiting for the disk and, with acks=all, for the followers. Owned by the
 /// request; each append fills in its own part.
 /// </summary>
-internal sealed class ProducedBatches
+internal sealed class ProducedBatches(ProduceResponse response)
 {
     private const long UnknownOffset = -1;
 
@@ -20,7 +21,7 @@ internal sealed class ProducedBatches
     private List<Replicated>? _replicated;
     private long _recordErrors;
 
-    public ProduceResponse Response { get; } = new();
+    public ProduceResponse Response { get; } = response;
 
     /// <summary>Whether nothing has to be waited for.</summary>
     public bool IsComplete => _unfinished is null && _replicated is null;
@@ -41,7 +42,7 @@ internal sealed class ProducedBatches
         Replicated? replicated = mayWait ? new(answer, partition, when) : null;
         if (replicated is not null)
         {
-            (_replicated ??= []).Add(replicated);
+            (_replicated ??= new(1)).Add(replicated);
         }
 
         if (appended.IsCompletedSuccessfully)
@@ -67,15 +68,21 @@ internal sealed class ProducedBatches
     public Task FinishAsync() => _unfinished is null ? Task.CompletedTask : Task.WhenAll(_unfinished);
 
     /// <summary>Waits until everything that was appended is on all in-sync replicas, or reports why not.</summary>
-    public async Task CommitAsync(TimeSpan limit)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask CommitAsync(TimeSpan limit)
     {
-        var waits = _replicated!.ConvertAll(replicated => replicated.WaitAsync(limit));
-        for (int i = 0; i < waits.Count; i++)
+        // All waits begin first, so that the limit holds for the whole request.
+        foreach (Replicated replicated in _replicated!)
         {
-            var outcome = await waits[i].ConfigureAwait(false);
+            replicated.BeginWait(limit);
+        }
+
+        foreach (Replicated replicated in _replicated)
+        {
+            var outcome = await replicated.Wait.ConfigureAwait(false);
             if (outcome != ErrorCode.None)
             {
-                _replicated[i].Answer.ErrorCode = outcome;
+                replicated.Answer.ErrorCode = outcome;
             }
         }
     }
@@ -120,7 +127,11 @@ internal sealed class ProducedBatches
 
         public AppendResult? Appended { get; set; }
 
-        public ValueTask<ErrorCode> WaitAsync(TimeSpan limit)
+        public ValueTask<ErrorCode> Wait { get; private set; }
+
+        public void BeginWait(TimeSpan limit) => Wait = WaitAsync(limit);
+
+        private ValueTask<ErrorCode> WaitAsync(TimeSpan limit)
         {
             if (Appended is not { } appended)
             {

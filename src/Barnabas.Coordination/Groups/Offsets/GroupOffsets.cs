@@ -65,32 +65,12 @@ public sealed class GroupOffsets
             error = CheckPartitions(group, decision, request);
         }
 
-        if (error != ErrorCode.None)
-        {
-            decision.Reply(reply, Answer(request, (_, _) => error));
-            return;
-        }
-
         var unknown = origin.ApiVersion >= FirstCommitVersionWithTopicIds ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition;
-        var response = Answer(
-            request, (topic, partition) => IsDeleted(topic) ? unknown : IsTooLarge(partition.CommittedMetadata) ? ErrorCode.OffsetMetadataTooLarge : ErrorCode.None);
-        long expireTimestampMs = ExpireTimestamp(request.RetentionTimeMs, decision.NowMs);
-        foreach (var topic in request.Topics.Where(topic => !IsDeleted(topic)))
+        var response = new OffsetCommitResponse();
+        response.Topics.Capacity = request.Topics.Count;
+        foreach (var topic in request.Topics)
         {
-            var topicId = TopicId(topic, decision.Topics);
-            foreach (var partition in topic.Partitions.Where(partition => !IsTooLarge(partition.CommittedMetadata)))
-            {
-                decision.Append(OffsetRecords.Commit(new(request.GroupId, topic.Name, partition.PartitionIndex), new()
-                {
-                    Offset = partition.CommittedOffset,
-                    LeaderEpoch = partition.CommittedLeaderEpoch,
-                    Metadata = partition.CommittedMetadata ?? "",
-                    CommitTimestampMs = partition.CommitTimestamp == -1 ? decision.NowMs : partition.CommitTimestamp,
-                    ExpireTimestampMs = expireTimestampMs,
-                    TopicId = topicId,
-                    RecordOffset = -1,
-                }));
-            }
+            response.Topics.Add(CommitTopic(decision, request, topic, error == ErrorCode.None && IsDeleted(topic) ? unknown : error));
         }
 
         decision.Reply(reply, response);
@@ -232,9 +212,11 @@ public sealed class GroupOffsets
         foreach (var topic in request.Topics)
         {
             var topicId = TopicId(topic, decision.Topics);
-            foreach (var partition in topic.Partitions.Where(partition => !IsTooLarge(partition.CommittedMetadata)))
+            foreach (var partition in topic.Partitions)
             {
-                var error = group.CheckPartitionCommit(request.MemberId, request.GenerationIdOrMemberEpoch, topic.Name, topicId, partition.PartitionIndex);
+                var error = IsTooLarge(partition.CommittedMetadata)
+                    ? ErrorCode.None
+                    : group.CheckPartitionCommit(request.MemberId, request.GenerationIdOrMemberEpoch, topic.Name, topicId, partition.PartitionIndex);
                 if (error != ErrorCode.None)
                 {
                     return error;
@@ -265,20 +247,36 @@ public sealed class GroupOffsets
         return retentionTimeMs > long.MaxValue - nowMs ? long.MaxValue : nowMs + retentionTimeMs;
     }
 
-    private static OffsetCommitResponse Answer(
-        OffsetCommitRequest request, Func<OffsetCommitRequest.OffsetCommitRequestTopic, OffsetCommitRequest.OffsetCommitRequestPartition, ErrorCode> error) => new()
+    /// <summary>Appends a topic's offsets, unless there is a <paramref name="refusal"/> for all of them.</summary>
+    private OffsetCommitResponse.OffsetCommitResponseTopic CommitTopic(
+        Decision decision, OffsetCommitRequest request, OffsetCommitRequest.OffsetCommitRequestTopic topic, ErrorCode refusal)
+    {
+        var response = new OffsetCommitResponse.OffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
+        response.Partitions.Capacity = topic.Partitions.Count;
+        var topicId = TopicId(topic, decision.Topics);
+        foreach (var partition in topic.Partitions)
         {
-            Topics = request.Topics.ConvertAll(topic => new OffsetCommitResponse.OffsetCommitResponseTopic
+            var error = refusal == ErrorCode.None && IsTooLarge(partition.CommittedMetadata) ? ErrorCode.OffsetMetadataTooLarge : refusal;
+            response.Partitions.Add(new OffsetCommitResponse.OffsetCommitResponsePartition { PartitionIndex = partition.PartitionIndex, ErrorCode = error });
+            if (error != ErrorCode.None)
             {
-                Name = topic.Name,
-                TopicId = topic.TopicId,
-                Partitions = topic.Partitions.ConvertAll(partition => new OffsetCommitResponse.OffsetCommitResponsePartition
-                {
-                    PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = error(topic, partition),
-                }),
-            }),
-        };
+                continue;
+            }
+
+            decision.Append(OffsetRecords.Commit(new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex), new CommittedOffset
+            {
+                Offset = partition.CommittedOffset,
+                LeaderEpoch = partition.CommittedLeaderEpoch,
+                Metadata = partition.CommittedMetadata ?? "",
+                CommitTimestampMs = partition.CommitTimestamp == -1 ? decision.NowMs : partition.CommitTimestamp,
+                ExpireTimestampMs = ExpireTimestamp(request.RetentionTimeMs, decision.NowMs),
+                TopicId = topicId,
+                RecordOffset = -1,
+            }));
+        }
+
+        return response;
+    }
 
     private OffsetFetchResponse.OffsetFetchResponseTopics FetchNamed(string group, OffsetFetchRequest.OffsetFetchRequestTopics topic, Guid topicId, bool requireStable)
     {
@@ -298,6 +296,7 @@ public sealed class GroupOffsets
     private OffsetFetchResponse.OffsetFetchResponseTopics FetchAll(string group, string topic, Guid topicId, PartitionOffsets partitions, bool requireStable)
     {
         OffsetFetchResponse.OffsetFetchResponseTopics response = new() { Name = topic };
+        response.Partitions.Capacity = partitions.Count;
         for (int i = 0; i < partitions.Count; i++)
         {
             int partition = partitions.Partitions[i];

@@ -2,6 +2,7 @@
 // From protocol/api/Produce.kafka by tools/Barnabas.Protocol.Generator.
 #nullable enable
 
+using Barnabas.Memory;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -10,7 +11,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Request of Produce (API key 0), versions 0 to 13.</summary>
-public sealed class ProduceRequest : IRequest<ProduceResponse>, IMessageType<ProduceRequest>
+public sealed class ProduceRequest : IRequest<ProduceResponse>, IRecyclable, IMessageType<ProduceRequest>
 {
     public static ApiKey Key => ApiKey.Produce;
 
@@ -83,7 +84,25 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IMessageType<Pro
         }
     }
 
-    public sealed class TopicProduceData : IMessage
+    bool IRecyclable.IsPoisoned => TransactionalId == Spares.PoisonText && Acks == unchecked((short)Spares.PoisonNumber) && TimeoutMs == unchecked((int)Spares.PoisonNumber) && TopicData.Count == 0;
+
+    void IRecyclable.Reset()
+    {
+        TransactionalId = default;
+        Acks = default;
+        TimeoutMs = default;
+        Spares.ReturnAll(TopicData);
+        UnknownTaggedFields = null;
+    }
+
+    void IRecyclable.Poison()
+    {
+        TransactionalId = Spares.PoisonText;
+        Acks = unchecked((short)Spares.PoisonNumber);
+        TimeoutMs = unchecked((int)Spares.PoisonNumber);
+    }
+
+    public sealed class TopicProduceData : IMessage, IRecyclable
     {
         /// <summary>Versions 0-12.</summary>
         public string Name { get; set; } = "";
@@ -135,9 +154,24 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IMessageType<Pro
             }
         }
 
+        bool IRecyclable.IsPoisoned => Name == Spares.PoisonText && PartitionData.Count == 0;
+
+        void IRecyclable.Reset()
+        {
+            Name = "";
+            TopicId = default;
+            Spares.ReturnAll(PartitionData);
+            UnknownTaggedFields = null;
+        }
+
+        void IRecyclable.Poison()
+        {
+            Name = Spares.PoisonText;
+        }
+
         internal static TopicProduceData Read(ref MessageReader reader, short version)
         {
-            TopicProduceData value = new();
+            TopicProduceData value = Spares.Take<TopicProduceData>();
             value.Decode(ref reader, version);
             return value;
         }
@@ -159,7 +193,7 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IMessageType<Pro
         }
     }
 
-    public sealed class PartitionProduceData : IMessage
+    public sealed class PartitionProduceData : IMessage, IRecyclable
     {
         public int Index { get; set; }
 
@@ -193,9 +227,23 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IMessageType<Pro
             }
         }
 
+        bool IRecyclable.IsPoisoned => Index == unchecked((int)Spares.PoisonNumber);
+
+        void IRecyclable.Reset()
+        {
+            Index = default;
+            Records = default;
+            UnknownTaggedFields = null;
+        }
+
+        void IRecyclable.Poison()
+        {
+            Index = unchecked((int)Spares.PoisonNumber);
+        }
+
         internal static PartitionProduceData Read(ref MessageReader reader, short version)
         {
-            PartitionProduceData value = new();
+            PartitionProduceData value = Spares.Take<PartitionProduceData>();
             value.Decode(ref reader, version);
             return value;
         }

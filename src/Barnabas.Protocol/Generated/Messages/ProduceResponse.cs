@@ -2,6 +2,7 @@
 // From protocol/api/Produce.kafka by tools/Barnabas.Protocol.Generator.
 #nullable enable
 
+using Barnabas.Memory;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -10,7 +11,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of Produce (API key 0), versions 0 to 13.</summary>
-public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ProduceResponse>
+public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorSource, IRecyclable, IMessageType<ProduceResponse>
 {
     public static ApiKey Key => ApiKey.Produce;
 
@@ -110,7 +111,22 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
         }
     }
 
-    public sealed class TopicProduceResponse : IMessage
+    bool IRecyclable.IsPoisoned => ThrottleTimeMs == unchecked((int)Spares.PoisonNumber) && Responses.Count == 0 && NodeEndpoints.Count == 0;
+
+    void IRecyclable.Reset()
+    {
+        Spares.ReturnAll(Responses);
+        ThrottleTimeMs = default;
+        Spares.Empty(NodeEndpoints);
+        UnknownTaggedFields = null;
+    }
+
+    void IRecyclable.Poison()
+    {
+        ThrottleTimeMs = unchecked((int)Spares.PoisonNumber);
+    }
+
+    public sealed class TopicProduceResponse : IMessage, IRecyclable
     {
         /// <summary>Versions 0-12.</summary>
         public string Name { get; set; } = "";
@@ -170,6 +186,21 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
             }
         }
 
+        bool IRecyclable.IsPoisoned => Name == Spares.PoisonText && PartitionResponses.Count == 0;
+
+        void IRecyclable.Reset()
+        {
+            Name = "";
+            TopicId = default;
+            Spares.ReturnAll(PartitionResponses);
+            UnknownTaggedFields = null;
+        }
+
+        void IRecyclable.Poison()
+        {
+            Name = Spares.PoisonText;
+        }
+
         internal static TopicProduceResponse Read(ref MessageReader reader, short version)
         {
             TopicProduceResponse value = new();
@@ -194,7 +225,7 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
         }
     }
 
-    public sealed class PartitionProduceResponse : IMessage
+    public sealed class PartitionProduceResponse : IMessage, IRecyclable
     {
         private LeaderIdAndEpoch? _currentLeader;
 
@@ -317,6 +348,31 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
             }
         }
 
+        bool IRecyclable.IsPoisoned => Index == unchecked((int)Spares.PoisonNumber) && ErrorCode == unchecked((ErrorCode)Spares.PoisonNumber) && BaseOffset == unchecked((long)Spares.PoisonNumber) && LogAppendTimeMs == unchecked((long)Spares.PoisonNumber) && LogStartOffset == unchecked((long)Spares.PoisonNumber) && ErrorMessage == Spares.PoisonText && RecordErrors.Count == 0;
+
+        void IRecyclable.Reset()
+        {
+            Index = default;
+            ErrorCode = default;
+            BaseOffset = default;
+            LogAppendTimeMs = -1;
+            LogStartOffset = -1;
+            Spares.ReturnAll(RecordErrors);
+            ErrorMessage = default;
+            _currentLeader = null;
+            UnknownTaggedFields = null;
+        }
+
+        void IRecyclable.Poison()
+        {
+            Index = unchecked((int)Spares.PoisonNumber);
+            ErrorCode = unchecked((ErrorCode)Spares.PoisonNumber);
+            BaseOffset = unchecked((long)Spares.PoisonNumber);
+            LogAppendTimeMs = unchecked((long)Spares.PoisonNumber);
+            LogStartOffset = unchecked((long)Spares.PoisonNumber);
+            ErrorMessage = Spares.PoisonText;
+        }
+
         internal static PartitionProduceResponse Read(ref MessageReader reader, short version)
         {
             PartitionProduceResponse value = new();
@@ -341,7 +397,7 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
         }
     }
 
-    public sealed class BatchIndexAndErrorMessage : IMessage
+    public sealed class BatchIndexAndErrorMessage : IMessage, IRecyclable
     {
         public int BatchIndex { get; set; }
 
@@ -373,6 +429,21 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
             }
+        }
+
+        bool IRecyclable.IsPoisoned => BatchIndex == unchecked((int)Spares.PoisonNumber) && BatchIndexErrorMessage == Spares.PoisonText;
+
+        void IRecyclable.Reset()
+        {
+            BatchIndex = default;
+            BatchIndexErrorMessage = default;
+            UnknownTaggedFields = null;
+        }
+
+        void IRecyclable.Poison()
+        {
+            BatchIndex = unchecked((int)Spares.PoisonNumber);
+            BatchIndexErrorMessage = Spares.PoisonText;
         }
 
         internal static BatchIndexAndErrorMessage Read(ref MessageReader reader, short version)
