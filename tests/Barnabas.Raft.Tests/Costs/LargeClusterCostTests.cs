@@ -8,7 +8,7 @@ namespace Barnabas.Raft.Tests.Costs;
 
 /// <summary>
 /// What 100,000 partitions with three replicas each cost three controllers, with real logs and all in this process. The 50 brokers only register: each would copy the metadata as
-/// a controller does. By hand, in Release: <c>Barnabas.Raft.Tests -explicit only -class "*LargeClusterCostTests" -showLiveOutput</c>. The figures are in benchmarks/details.md.
+/// a controller does. By hand, in Release: <c>Barnabas.Raft.Tests -explicit only -class "*LargeClusterCostTests" -showLiveOutput</c>.
 /// </summary>
 public sealed class LargeClusterCostTests(ITestOutputHelper output) : IAsyncDisposable
 {

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Barnabas.Testing.Tests.Clusters;
 
-/// <summary>What benchmarks/details.md says about the time of a start. It depends on the machine, so it is run by name: <c>-explicit only -class '*StartTimeTests'</c>.</summary>
+/// <summary>What docs/develop/testing.md says about the time of a start. It depends on the machine, so it is run by name: <c>-explicit only -class '*StartTimeTests'</c>.</summary>
 public sealed class StartTimeTests(ITestOutputHelper output)
 {
     private const int Starts = 21;

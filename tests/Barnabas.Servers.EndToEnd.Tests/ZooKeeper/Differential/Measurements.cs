@@ -4,7 +4,7 @@ using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.Servers.EndToEnd.Tests.ZooKeeper.Differential;
 
-/// <summary>The figures in benchmarks/details.md, which has the command.</summary>
+/// <summary>Run by hand: docs/design/zookeeper-server.md has the command.</summary>
 public sealed class Measurements(ITestOutputHelper output) : ProcessLab
 {
     [Theory(Explicit = true)]
