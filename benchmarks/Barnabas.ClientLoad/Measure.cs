@@ -20,14 +20,4 @@ internal sealed class Measure
             CultureInfo.InvariantCulture,
             $"barnabas    {records / seconds,12:0} records/s {bytes / seconds / 1e6,9:0.0} MB/s {CpuMicroseconds / records,8:0.000} us CPU/record {allocated / records,8:0.0} B/record failed {failed}");
     }
-
-    public string Latency(double[] milliseconds, double rate)
-    {
-        Array.Sort(milliseconds);
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"barnabas    {rate,12:0} records/s p50 {At(0.5),8:0.000} ms p99 {At(0.99),8:0.000} ms p99.9 {At(0.999),8:0.000} ms {CpuMicroseconds / milliseconds.Length,8:0.000} us CPU/record");
-
-        double At(double quantile) => milliseconds[(int)(milliseconds.Length * quantile)];
-    }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using Barnabas.Client.Consuming;
 using Barnabas.ClientLoad;
 using Barnabas.ClientLoad.Service;
 using Barnabas.Protocol.Records;
@@ -11,7 +10,6 @@ var topic = new Option<string>("--topic") { Description = "It has to be there.",
 var partitions = new Option<int>("--partitions") { Description = "How many the topic has.", DefaultValueFactory = _ => 1 };
 var records = new Option<int>("--records") { Description = "How many are measured.", DefaultValueFactory = _ => 1_000_000 };
 var warmUp = new Option<int>("--warm-up") { Description = "How many go before.", DefaultValueFactory = _ => 200_000 };
-var copy = new Option<bool>("--copy") { Description = "Values as byte[], each an array of its own, instead of being looked at where they are." };
 var size = new Option<int>("--size") { Description = "Bytes of a record's value.", DefaultValueFactory = _ => 1024 };
 var codec = new Option<CompressionCodec>("--codec") { Description = "compression.type", DefaultValueFactory = _ => CompressionCodec.None };
 var batch = new Option<int>("--batch-size") { Description = "batch.size", DefaultValueFactory = _ => 16_384 };
@@ -33,27 +31,6 @@ produce.SetAction(async (parsed, _) =>
         LingerMs = parsed.GetValue(linger),
     });
     Console.WriteLine(await load.RunAsync(parsed.GetValue(topic)!, parsed.GetValue(size), parsed.GetValue(warmUp), parsed.GetValue(records)));
-    return 0;
-});
-
-var consume = new Command("consume", "Reads a topic from its beginning as fast as it can.") { bootstrap, topic, partitions, records, warmUp, copy };
-consume.SetAction(async (parsed, _) =>
-{
-    var options = new ConsumerOptions { BootstrapServers = parsed.GetValue(bootstrap)!, ClientId = ClientId, AutoOffsetReset = AutoOffsetReset.Earliest };
-    var (name, parts, before, count) = (parsed.GetValue(topic)!, parsed.GetValue(partitions), parsed.GetValue(warmUp), parsed.GetValue(records));
-    Console.WriteLine(await (parsed.GetValue(copy)
-        ? new ConsumerLoad<byte[]>(options, static value => value.Length).RunAsync(name, parts, before, count)
-        : new ConsumerLoad<int>(options with { KeyDeserializer = new SizeDeserializer(), ValueDeserializer = new SizeDeserializer() }, static size => size).RunAsync(name, parts, before, count)));
-    return 0;
-});
-
-var latency = new Command("latency", "Sends at a steady rate and reads it: how long a record takes.") { bootstrap, topic, partitions, rate, seconds, warmUpSeconds, size };
-latency.SetAction(async (parsed, _) =>
-{
-    string servers = parsed.GetValue(bootstrap)!;
-    var load = new LatencyLoad(new() { BootstrapServers = servers, ClientId = ClientId, LingerMs = 0 }, new() { BootstrapServers = servers, ClientId = ClientId });
-    Console.WriteLine(await load.RunAsync(
-        parsed.GetValue(topic)!, parsed.GetValue(partitions), parsed.GetValue(rate), parsed.GetValue(seconds), parsed.GetValue(warmUpSeconds), parsed.GetValue(size)));
     return 0;
 });
 
@@ -97,41 +74,7 @@ service.SetAction(async (parsed, _) =>
     return 0;
 });
 
-var concurrency = new Option<int>("--concurrency") { Description = "How many records are handled at a time.", DefaultValueFactory = _ => 64 };
-var keys = new Option<int>("--keys") { Description = "How many different keys the records have.", DefaultValueFactory = _ => 1000 };
-var blocks = new Option<bool>("--block") { Description = "The handler waits with Thread.Sleep instead of Task.Delay." };
-var hosted = new Command("hosted", "Compares parallel handling by key with sequential handling, in a temporary topic. The handler waits 1 ms.")
-{
-    bootstrap, partitions, concurrency, keys, blocks,
-};
-hosted.SetAction(async (parsed, _) =>
-{
-    var load = new HostedLoad(parsed.GetValue(bootstrap)!, parsed.GetValue(partitions), parsed.GetValue(keys), parsed.GetValue(blocks));
-    Console.WriteLine(await load.RunAsync(parsed.GetValue(concurrency)));
-    return 0;
-});
-
-var root = new RootCommand("Puts loads on a cluster with our client; librdkafka/ and java/ have most of them for other clients.")
-{
-    produce, consume, latency, transact, service, hosted,
-};
-var queue = new Command("queue", "Measures the bytes that a queue service receives for each byte of its jobs.") { bootstrap, codec };
-queue.SetAction(async (parsed, _) =>
-{
-    double worst = 0;
-    foreach (int perBatch in (int[])[1, 4, 100, 10_000])
-    {
-        foreach (int handlers in (int[])[1, 16])
-        {
-            double ratio = await new QueueBytesLoad(parsed.GetValue(bootstrap)!, parsed.GetValue(codec), perBatch).RunAsync(handlers);
-            Console.WriteLine($"{perBatch} jobs in a batch, Concurrency {handlers}: {ratio:0.0}");
-            worst = Math.Max(worst, ratio);
-        }
-    }
-
-    return worst <= QueueBytesLoad.MaxRatio ? 0 : 1;
-});
-root.Add(queue);
+var root = new RootCommand("Puts loads on a cluster with our client.") { produce, transact, service };
 
 var prefix = new Option<string>("--prefix") { Description = "The beginning of the topics' names.", Required = true };
 var rack = new Option<string>("--rack") { Description = "client.rack of one consumer.", Required = true };

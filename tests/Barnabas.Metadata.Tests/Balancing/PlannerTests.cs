@@ -42,7 +42,7 @@ public sealed class PlannerTests
         Assert.All(plan.Brokers, broker => Assert.InRange(broker.After.Replicas, topics * 9, topics * 11));
     }
 
-    /// <summary>From the second tier on, these are 100,000 replicas. benchmarks/planner.sh times the same case.</summary>
+    /// <summary>From the second tier on, these are 100,000 replicas.</summary>
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
