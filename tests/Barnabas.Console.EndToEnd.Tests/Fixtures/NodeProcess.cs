@@ -25,14 +25,6 @@ internal sealed class NodeProcess(ProcessStartInfo start, DirectoryInfo data) : 
         return node;
     }
 
-    /// <summary>Kills the node, and starts another on its data, with other ports and these further settings.</summary>
-    public async Task RestartAsync(params string[] settings)
-    {
-        Kill();
-        await File.AppendAllLinesAsync(start.ArgumentList[^1], settings);
-        await RunAsync();
-    }
-
     public void Dispose()
     {
         Kill();
