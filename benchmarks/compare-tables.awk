@@ -29,8 +29,8 @@ function row(heading, scenario, figure, unit,    ours, theirs) {
 END {
     print "| | Barnabas | " peer " | ratio |"
     print "|---|---|---|---|"
-    row("from start to listening", "start", "us", "us")
-    row(nodes == 1 ? "memory of an idle broker" : "memory of all idle nodes", "idle", "MB", " MB")
+    row(nodes == 1 ? "from start to listening, of an empty broker" : "from start to listening", "start", "us", "us")
+    row(nodes == 1 ? "memory of an empty, idle broker" : "memory of all idle nodes", "idle", "MB", " MB")
     if ("produce-tiny" in seen) row("CPU for a small produce request", "produce-tiny", "CPU us/request", "us")
     if (!scenario_count) exit
 
