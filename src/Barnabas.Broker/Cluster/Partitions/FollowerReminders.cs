@@ -56,7 +56,7 @@ internal sealed class FollowerReminders(Action<int> hurry, TimeProvider time) : 
             // One waiting partition is reason enough, so the others are not checked before their turn.
             foreach (var (follower, partitions) in _waiting.ToArray())
             {
-                while (partitions.TryPeek(out var partition) && !partition.Awaits(follower))
+                while (partitions.TryPeek(out var partition) && !partition.Followers.IsUnheard(follower))
                 {
                     _known.Remove((follower, partitions.Dequeue()));
                 }

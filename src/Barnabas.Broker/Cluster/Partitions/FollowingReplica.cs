@@ -205,7 +205,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     private bool IsHandover(PartitionRegistration elected) =>
         elected.LeaderEpoch == leadership.Role.LeaderEpoch + 1
         && elected.LeaderRecoveryState != PartitionRegistration.Recovering
-        && leadership.IsInSync(elected.Leader);
+        && leadership.Followers.IsInSync(elected.Leader);
 
     /// <summary>The leader may have deleted records by outdated settings. Returns an error until they are set aside.</summary>
     private ErrorCode? KeepIfUnverified(int leaderEpoch) =>

@@ -62,6 +62,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
     public bool IsStalled => _role.IsLeader ? !_hasEnoughInSync : partition.Repair.IsOutOfSync;
 
+    public FollowerFacts Followers => new(this, context);
+
     /// <summary>Starts from the high watermark at the broker's last shutdown.</summary>
     public void Begin(long highWatermark)
     {
@@ -121,7 +123,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             CheckInvariants();
         }
 
-        End(waits, outcome);
+        ReplicationWait.EndAll(waits, outcome);
     }
 
     /// <summary>Ends the waits of a leader that has a successor. Needs no disk, unlike a new role.</summary>
@@ -134,7 +136,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             waits = IsDeposed ? TakeAllWaits() : null;
         }
 
-        End(waits, ErrorCode.NotLeaderOrFollower);
+        ReplicationWait.EndAll(waits, ErrorCode.NotLeaderOrFollower);
     }
 
     /// <summary>Applies <c>min.insync.replicas</c>.</summary>
@@ -195,7 +197,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             var wait = new ReplicationWait(offset, limit, context.Time);
             _uncommitted.Add(wait);
             CheckInvariants();
-            ended = EndAsync(wait);
+            ended = wait.WaitAsync();
             unheard = [.. _leading.Unheard];
         }
 
@@ -212,12 +214,12 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
     }
 
-    /// <summary>Whether nothing can be committed because a follower has not fetched in this leader epoch yet.</summary>
-    public bool Awaits(int follower)
+    /// <summary>Reads the leader's state under the lock. Returns the default value while another broker leads.</summary>
+    public TResult? Ask<TArgument, TResult>(TArgument argument, Func<LeaderState, TArgument, TResult> question)
     {
         lock (_gate)
         {
-            return _leading?.Unheard.Contains(follower) == true;
+            return _leading is { } leading ? question(leading, argument) : default;
         }
     }
 
@@ -241,7 +243,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             var wait = new ReplicationWait(offset, limit, context.Time);
             _deletions.Enqueue(wait, offset);
             RequestCheckIfUnsettled(_leading);
-            ended = EndAsync(wait);
+            ended = wait.WaitAsync();
             followers = [.. _leading.Followers];
         }
 
@@ -253,7 +255,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Updates a follower's state from its fetch. Returns false if the sender is not a follower, is recorded as absent, or its broker epoch is stale.</summary>
     public bool OnFetch(FollowerFetch fetch, long logEnd)
     {
-        if (IsOutdated(fetch.BrokerId, fetch.BrokerEpoch))
+        if (Followers.IsOutdated(fetch.BrokerId, fetch.BrokerEpoch))
         {
             return false;
         }
@@ -277,72 +279,6 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
 
         return isKnown;
-    }
-
-    /// <summary>Whether this broker leads, and the sender of a fetch is the current process of one of its followers.</summary>
-    public bool IsFollowedBy(int brokerId, long brokerEpoch)
-    {
-        if (IsOutdated(brokerId, brokerEpoch))
-        {
-            return false;
-        }
-
-        lock (_gate)
-        {
-            return _leading?.Find(brokerId) is { IsAssigned: true };
-        }
-    }
-
-    /// <summary>Returns the broker from which a consumer in a rack should read an offset, or null for this broker.</summary>
-    public int? ReplicaNear(string rack, long offset)
-    {
-        if (context.ReplicaNear is not { } choose)
-        {
-            return null;
-        }
-
-        lock (_gate)
-        {
-            return _leading is { IsReplicated: true } leading ? choose(rack, leading.Having(offset)) : null;
-        }
-    }
-
-    /// <summary>Whether this broker leads, and a follower belongs to the ISR.</summary>
-    public bool IsInSync(int brokerId)
-    {
-        lock (_gate)
-        {
-            return _leading?.Isr.Contains(brokerId) == true;
-        }
-    }
-
-    /// <summary>Commits must not wait for a throttle, and a follower that is only out because it was sick has to return soon.</summary>
-    public bool IsExemptFromThrottle(int brokerId)
-    {
-        lock (_gate)
-        {
-            return _leading?.Find(brokerId) is { } follower
-                && (follower is { IsBypassed: true, IsAdding: false }
-                    || _leading.IsAwaited(follower, context.Time.MonotonicMs, context.MaxLagMs, context.ActiveEpochOf));
-        }
-    }
-
-    /// <inheritdoc cref="Partition.HasSuccessor"/>
-    public bool HasSuccessor()
-    {
-        lock (_gate)
-        {
-            return _leading?.Having(_leading.End).Any() == true;
-        }
-    }
-
-    /// <inheritdoc cref="LeaderState.PossibleSuccessors"/>
-    public (int[] Followers, int Needed)? PossibleSuccessors()
-    {
-        lock (_gate)
-        {
-            return _leading?.PossibleSuccessors();
-        }
     }
 
     /// <summary>Removes followers from the ISR that have been behind for too long, and repeats a flush that has failed.</summary>
@@ -412,7 +348,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             waits = _uncommitted.TakeWaits(_highWatermark);
         }
 
-        End(waits, ErrorCode.NotEnoughReplicasAfterAppend);
+        ReplicationWait.EndAll(waits, ErrorCode.NotEnoughReplicasAfterAppend);
         partition.OnCommittedByLeader();
     }
 
@@ -432,19 +368,6 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             context.Remind(follower, this);
         }
     }
-
-    private static async Task<ErrorCode> EndAsync(ReplicationWait wait)
-    {
-        using (wait)
-        {
-            return await wait.Ended.ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>The leader may not have heard from the successor of a replaced process yet, but the metadata already has it.</summary>
-    private bool IsOutdated(int brokerId, long brokerEpoch) =>
-        (brokerEpoch != Follower.Unknown && brokerEpoch < context.ActiveEpochOf(brokerId) && !context.BrokerEpochsMayFall)
-        || context.IsAbsent(brokerId, brokerEpoch);
 
     /// <summary>Records from before this leader epoch may still lack their flush, and no append need come to make up for it.</summary>
     private void FlushInherited()
@@ -541,7 +464,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         {
             using var waits = DiskWaits.Allow();
             partition.OnCommitted(bytes);
-            End(effects.Committed, OutcomeOfCommit());
+            ReplicationWait.EndAll(effects.Committed, OutcomeOfCommit());
         }
 
         if (effects.Proposal is { } proposal)
@@ -549,15 +472,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             context.Propose(partition, proposal);
         }
 
-        End(effects.Deleted, ErrorCode.None);
-    }
-
-    private static void End(List<ReplicationWait>? waits, ErrorCode outcome)
-    {
-        for (int i = 0; i < waits?.Count; i++)
-        {
-            waits[i].End(outcome);
-        }
+        ReplicationWait.EndAll(effects.Deleted, ErrorCode.None);
     }
 
     /// <summary>The records are committed, but the ISR may have become too small in the meantime.</summary>

@@ -99,7 +99,7 @@ public sealed partial class Partition
     internal RemoteTier? Tier => _context.Tier;
 
     /// <summary>Whether this broker leads, and a follower in the ISR has all its records.</summary>
-    internal bool HasSuccessor => _leadership.HasSuccessor();
+    internal bool HasSuccessor => _leadership.Followers.HasSuccessor();
 
     /// <summary>Whether a record is committed only when other brokers have fetched it.</summary>
     internal bool IsReplicated => Volatile.Read(ref _replicas) > 1 || _leadership.HasFollowers;
@@ -222,7 +222,7 @@ public sealed partial class Partition
         : AppendResult.Failed(Role.IsLeader ? ErrorCode.NotEnoughReplicas : ErrorCode.NotLeaderOrFollower, $"{Id} cannot commit anything on this broker.");
 
     /// <inheritdoc cref="LeaderState.PossibleSuccessors"/>
-    internal (int[] Followers, int Needed)? PossibleSuccessors() => _leadership.PossibleSuccessors();
+    internal (int[] Followers, int Needed)? PossibleSuccessors() => _leadership.Followers.PossibleSuccessors();
 
     /// <summary>
     /// Waits until appended records are on all in-sync replicas. The error says why that did not happen in time.
@@ -285,10 +285,10 @@ public sealed partial class Partition
     internal bool OnFollowerFetch(FollowerFetch fetch, long logEnd) => _leadership.OnFetch(fetch, logEnd);
 
     /// <inheritdoc cref="Leadership.IsFollowedBy"/>
-    internal bool IsFollowedBy(int brokerId, long brokerEpoch) => _leadership.IsFollowedBy(brokerId, brokerEpoch);
+    internal bool IsFollowedBy(int brokerId, long brokerEpoch) => _leadership.Followers.Include(brokerId, brokerEpoch);
 
     /// <summary>Returns the broker from which a consumer in a rack should read an offset, or null for this broker.</summary>
-    internal int? ReplicaNear(string rack, long offset) => _leadership.ReplicaNear(rack, offset);
+    internal int? ReplicaNear(string rack, long offset) => _leadership.Followers.ReplicaNear(rack, offset);
 
     /// <summary>Whether consumers may be sent to followers, which then have to learn at once when the high watermark moves.</summary>
     internal bool IsReadFromFollowers => _context.ReplicaNear is not null;
@@ -297,10 +297,10 @@ public sealed partial class Partition
     internal bool IsThrottled => _context.Throttle.Covers(Id);
 
     /// <summary>Whether a follower currently gets no records because the throttle is exceeded. In-sync replicas are never throttled.</summary>
-    internal bool HoldsUp(int brokerId) => _context.Throttle.DelayMs() > 0 && !_leadership.IsExemptFromThrottle(brokerId);
+    internal bool HoldsUp(int brokerId) => _context.Throttle.DelayMs() > 0 && !_leadership.Followers.IsExemptFromThrottle(brokerId);
 
     /// <inheritdoc cref="Leadership.IsInSync"/>
-    internal bool IsInSync(int brokerId) => _leadership.IsInSync(brokerId);
+    internal bool IsInSync(int brokerId) => _leadership.Followers.IsInSync(brokerId);
 
     /// <summary>Removes followers from the ISR that have been behind for too long. Called by the <see cref="FollowerChecks"/>.</summary>
     internal void CheckFollowers() => _leadership.CheckFollowers();

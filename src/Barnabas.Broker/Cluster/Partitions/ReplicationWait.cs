@@ -19,7 +19,22 @@ internal sealed class ReplicationWait : IDisposable
 
     public long Offset { get; }
 
-    public Task<ErrorCode> Ended => _ended.Task;
+    public static void EndAll(List<ReplicationWait>? waits, ErrorCode outcome)
+    {
+        for (int i = 0; i < waits?.Count; i++)
+        {
+            waits[i].End(outcome);
+        }
+    }
+
+    /// <summary>Waits for the outcome, and then disposes this wait.</summary>
+    public async Task<ErrorCode> WaitAsync()
+    {
+        using (this)
+        {
+            return await _ended.Task.ConfigureAwait(false);
+        }
+    }
 
     public void End(ErrorCode outcome) => _ended.TrySetResult(outcome);
 
