@@ -21,7 +21,7 @@ internal sealed class ExpireDelegationTokenHandler(IClusterController active, To
 
     protected override ControllerResult<ExpireDelegationTokenResponse> Decide(RequestContext context, ExpireDelegationTokenRequest request, Controller controller, long nowMs)
     {
-        context.TokenId = settings.Find(controller.Image.DelegationTokens, request.Hmac)?.TokenId;
+        context.Change?.TokenId = settings.Find(controller.Image.DelegationTokens, request.Hmac)?.TokenId;
         return new TokenControl(controller.Image, settings, context.Connection.PrincipalText, nowMs).Expire(request);
     }
 

@@ -23,7 +23,7 @@ internal sealed class RenewDelegationTokenHandler(IClusterController active, Tok
 
     protected override ControllerResult<RenewDelegationTokenResponse> Decide(RequestContext context, RenewDelegationTokenRequest request, Controller controller, long nowMs)
     {
-        context.TokenId = settings.Find(controller.Image.DelegationTokens, request.Hmac)?.TokenId;
+        context.Change?.TokenId = settings.Find(controller.Image.DelegationTokens, request.Hmac)?.TokenId;
         return new TokenControl(controller.Image, settings, context.Connection.PrincipalText, nowMs).Renew(request);
     }
 

@@ -33,7 +33,7 @@ internal sealed class ConfigAlterer(
             else if (!validateOnly)
             {
                 // Log levels last until the broker stops, so the controller does not store them.
-                context.Changes?.OnChangingLogLevels(context);
+                context.Change?.Observer.OnChangingLogLevels(context);
                 loggers.Apply(alteration.Changes);
             }
         }

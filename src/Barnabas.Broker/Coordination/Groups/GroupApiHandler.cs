@@ -34,7 +34,7 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
             return refusal;
         }
 
-        if (context.Changes is not { } changes)
+        if (context.Change is not { Observer: var changes })
         {
             return await AnswerAsync(context, request).ConfigureAwait(false);
         }

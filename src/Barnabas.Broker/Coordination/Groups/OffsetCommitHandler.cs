@@ -51,7 +51,7 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
                 if (context.ResetsOffsets)
                 {
                     var reset = from topic in request.Topics from one in topic.Partitions select (topic.Name, one.PartitionIndex);
-                    context.OldOffsets = OffsetResets.OffsetsOf(shard, decision.Topics, request.GroupId, reset);
+                    context.Change?.OldOffsets = OffsetResets.OffsetsOf(shard, decision.Topics, request.GroupId, reset);
                 }
 
                 shard.Offsets.Commit(decision, origin, request, reply);

@@ -23,7 +23,7 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<Metadata
         var answer = await groups.AskAsync<OffsetDeleteResponse>(request.GroupId, (shard, decision, reply) =>
         {
             var deleted = from topic in request.Topics from one in topic.Partitions select (topic.Name, one.PartitionIndex);
-            context.OldOffsets = OffsetResets.OffsetsOf(shard, decision.Topics, request.GroupId, deleted);
+            context.Change?.OldOffsets = OffsetResets.OffsetsOf(shard, decision.Topics, request.GroupId, deleted);
             shard.Offsets.Delete(decision, request, reply);
         }).ConfigureAwait(false);
         var response = answer.Response ?? new() { ErrorCode = answer.Error };

@@ -104,8 +104,7 @@ internal sealed partial class ChangeLog(ILogger logger, ChangeHistory? history =
 
         public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
         {
-            context.Changes = log;
-            context.Before = image();
+            context.Change = new WatchedChange(log, image());
             return inner.HandleAsync(context, body);
         }
     }

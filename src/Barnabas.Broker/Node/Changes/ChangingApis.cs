@@ -24,19 +24,19 @@ internal static class ChangingApis
     {
         ApiKey.CreateTopics => static (_, request, response) =>
             TopicChanges.Of((CreateTopicsRequest)request, (CreateTopicsResponse)response),
-        ApiKey.DeleteTopics => static (context, _, response) => TopicChanges.Of((DeleteTopicsResponse)response, context.Before!),
+        ApiKey.DeleteTopics => static (context, _, response) => TopicChanges.Of((DeleteTopicsResponse)response, context.Change!.Before),
         ApiKey.CreatePartitions => static (context, request, response) =>
-            TopicChanges.Of((CreatePartitionsRequest)request, (CreatePartitionsResponse)response, context.Before!),
+            TopicChanges.Of((CreatePartitionsRequest)request, (CreatePartitionsResponse)response, context.Change!.Before),
         ApiKey.DeleteRecords => static (_, request, response) =>
             TopicChanges.Of((DeleteRecordsRequest)request, (DeleteRecordsResponse)response),
         ApiKey.WriteTxnMarkers => static (_, request, response) =>
             TopicChanges.Of((WriteTxnMarkersRequest)request, (WriteTxnMarkersResponse)response),
         ApiKey.AlterConfigs => static (context, request, response) =>
-            SettingChanges.Of((AlterConfigsRequest)request, (AlterConfigsResponse)response, context.Before!),
+            SettingChanges.Of((AlterConfigsRequest)request, (AlterConfigsResponse)response, context.Change!.Before),
         ApiKey.IncrementalAlterConfigs => static (context, request, response) =>
-            SettingChanges.Of((IncrementalAlterConfigsRequest)request, (IncrementalAlterConfigsResponse)response, context.Before!),
+            SettingChanges.Of((IncrementalAlterConfigsRequest)request, (IncrementalAlterConfigsResponse)response, context.Change!.Before),
         ApiKey.AlterClientQuotas => static (context, request, response) =>
-            SettingChanges.Of((AlterClientQuotasRequest)request, (AlterClientQuotasResponse)response, context.Before!),
+            SettingChanges.Of((AlterClientQuotasRequest)request, (AlterClientQuotasResponse)response, context.Change!.Before),
         ApiKey.CreateAcls => static (_, request, response) =>
             AccessChanges.Of((CreateAclsRequest)request, (CreateAclsResponse)response),
         ApiKey.DeleteAcls => static (_, _, response) => AccessChanges.Of((DeleteAclsResponse)response),
@@ -45,9 +45,9 @@ internal static class ChangingApis
         ApiKey.CreateDelegationToken => static (_, _, response) =>
             AccessChanges.Of((CreateDelegationTokenResponse)response),
         ApiKey.RenewDelegationToken => static (context, _, response) =>
-            AccessChanges.Of(context.TokenId, (RenewDelegationTokenResponse)response),
+            AccessChanges.Of(context.Change!.TokenId, (RenewDelegationTokenResponse)response),
         ApiKey.ExpireDelegationToken => static (context, _, response) =>
-            AccessChanges.Of(context.TokenId, (ExpireDelegationTokenResponse)response),
+            AccessChanges.Of(context.Change!.TokenId, (ExpireDelegationTokenResponse)response),
         ApiKey.OffsetCommit => static (context, request, response) =>
             GroupChanges.Of((OffsetCommitRequest)request, (OffsetCommitResponse)response, context),
         ApiKey.OffsetDelete => static (context, request, response) =>
@@ -60,13 +60,13 @@ internal static class ChangingApis
         ApiKey.DeleteShareGroupOffsets => static (_, request, response) =>
             GroupChanges.Of((DeleteShareGroupOffsetsRequest)request, (DeleteShareGroupOffsetsResponse)response),
         ApiKey.AlterPartitionReassignments => static (context, request, response) =>
-            ClusterChanges.Of((AlterPartitionReassignmentsRequest)request, (AlterPartitionReassignmentsResponse)response, context.Before!),
+            ClusterChanges.Of((AlterPartitionReassignmentsRequest)request, (AlterPartitionReassignmentsResponse)response, context.Change!.Before),
         ApiKey.AlterReplicaLogDirs => static (_, request, response) =>
             ClusterChanges.Of((AlterReplicaLogDirsRequest)request, (AlterReplicaLogDirsResponse)response),
         ApiKey.ElectLeaders => static (_, request, response) =>
             ClusterChanges.Of((ElectLeadersRequest)request, (ElectLeadersResponse)response),
         ApiKey.UpdateFeatures => static (context, request, response) =>
-            ClusterChanges.Of((UpdateFeaturesRequest)request, (UpdateFeaturesResponse)response, context.Before!),
+            ClusterChanges.Of((UpdateFeaturesRequest)request, (UpdateFeaturesResponse)response, context.Change!.Before),
         ApiKey.UnregisterBroker => static (_, request, response) =>
             ClusterChanges.Of((UnregisterBrokerRequest)request, (UnregisterBrokerResponse)response),
         ApiKey.UnregisterController => static (_, request, response) =>

@@ -74,5 +74,5 @@ internal static class GroupChanges
         changes.Select(change => change.Needs(Right.DescribeGroup, group));
 
     private static string OldOffset(RequestContext context, string topic, int partition) =>
-        Was(context.OldOffsets?.GetValueOrDefault((topic, partition)));
+        Was(context.Change?.OldOffsets?.GetValueOrDefault((topic, partition)));
 }

@@ -26,7 +26,7 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
         }
 
         var answer = MayWaitForDisk(context, request) ? OffloadAnswerAsync(context, request) : AnswerAsync(context, request);
-        if (context.Changes is { } changes)
+        if (context.Change is { Observer: var changes })
         {
             return ReportAsync(changes, context, request, answer);
         }

@@ -1,6 +1,5 @@
 using Barnabas.Broker.Quotas;
 using Barnabas.Memory;
-using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
@@ -9,7 +8,7 @@ using Barnabas.Storage.Disk;
 
 namespace Barnabas.Broker.Requests;
 
-/// <summary>What a handler knows about a request besides its body. Immutable except for <see cref="ReleaseBody"/>.</summary>
+/// <summary>What a handler knows about a request besides its body. Owned by the request.</summary>
 public sealed partial class RequestContext
 {
     private readonly InboundRequest? _origin;
@@ -55,19 +54,10 @@ public sealed partial class RequestContext
     internal IAuthorizer? Authorizer { get; set; }
 
     /// <summary>Null unless the API can change the cluster. Set before the handler sees the request.</summary>
-    internal IChangeObserver? Changes { get; set; }
+    internal WatchedChange? Change { get; set; }
 
-    /// <summary>Whether a commit is a reset and not a consumer's progress. Set by the handler, for <see cref="Changes"/>.</summary>
+    /// <summary>Whether a commit is a reset and not a consumer's progress. Set by the handler, for the observer of the <see cref="Change"/>.</summary>
     internal bool ResetsOffsets { get; set; }
-
-    /// <summary>The offsets that a reset or a deletion replaces. Set by the handler, for <see cref="Changes"/>.</summary>
-    internal Dictionary<(string Topic, int Partition), long?>? OldOffsets { get; set; }
-
-    /// <summary>The metadata when the request arrived. Set together with <see cref="Changes"/>.</summary>
-    internal MetadataImage? Before { get; set; }
-
-    /// <summary>The delegation token that the request names by its secret. Set on the controller, for <see cref="Changes"/>.</summary>
-    internal string? TokenId { get; set; }
 
     /// <summary>What the audit log calls a request that is not one of Kafka's; null for the name of <see cref="ApiKey"/>.</summary>
     internal string? AuditName { get; init; }
