@@ -109,8 +109,8 @@ internal static class TopicApi
         select storage.Key;
 
     /// <summary>Deletes the records up to the high watermark of each partition.</summary>
-    public static Task<string?> EmptyAsync(ApiCall call, TimeProvider time) =>
-        TopicEmptying.RunAsync(call.Admin, call["topic"], time, call.Aborted);
+    public static async Task<string?> EmptyAsync(ApiCall call, TimeProvider time) =>
+        (await TopicEmptying.RunAsync(call.Admin, call["topic"], time, call.Aborted))?.AdviceAfterEmptying;
 
     /// <summary>Leaves out the topics whose configuration the user may not see.</summary>
     private static async Task<Dictionary<string, TopicStorage>> StorageOfAsync(

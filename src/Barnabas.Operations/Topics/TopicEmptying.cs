@@ -9,9 +9,9 @@ internal static class TopicEmptying
 {
     private const long HighWatermark = -1;
 
-    /// <summary>Returns what to tell the user about undoing it; null without a backup.</summary>
+    /// <summary>Returns the attempt to save a restore point first; null without a backup.</summary>
     /// <exception cref="OperationException">The topic's state has prevented it.</exception>
-    public static async Task<string?> RunAsync(AdminClient admin, string topic, TimeProvider time, CancellationToken cancellation)
+    public static async Task<LastPoint?> RunAsync(AdminClient admin, string topic, TimeProvider time, CancellationToken cancellation)
     {
         var partitions = (await admin.DescribeTopicsAsync([topic], null, cancellation).ConfigureAwait(false))[topic].EnsureSuccess().Partitions;
         if (partitions.FirstOrDefault(static partition => partition.Leader is null) is { } offline)
@@ -27,7 +27,7 @@ internal static class TopicEmptying
         var outcomes = await admin.DeleteRecordsAsync(ends, null, cancellation).ConfigureAwait(false);
         if (outcomes.Failures.ToArray() is not [var first, ..] failed)
         {
-            return point?.AdviceAfterEmptying;
+            return point;
         }
 
         if (failed.Length < ends.Count)

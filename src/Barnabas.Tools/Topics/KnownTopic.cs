@@ -44,10 +44,11 @@ internal static class KnownTopic
             : [.. Enumerable.Range(only ?? 0, only is null ? count : 1).Select(index => new TopicPartition(name, index))];
     }
 
-    public static async Task<Outcome<ConfigDescription>> SettingsAsync(Invocation run, IAdminClient admin, string name)
+    public static async Task<Outcome<ConfigDescription>> SettingsAsync(
+        Invocation run, IAdminClient admin, string name, DescribeConfigsOptions? options = null)
     {
         var topic = ConfigResource.Topic(name);
-        return (await admin.DescribeConfigsAsync([topic], null, run.Cancellation).ConfigureAwait(false))[topic];
+        return (await admin.DescribeConfigsAsync([topic], options, run.Cancellation).ConfigureAwait(false))[topic];
     }
 
     /// <summary>Says what the cluster would lose with this topic's records. Returns whether it depends on them.</summary>
@@ -80,12 +81,14 @@ internal static class KnownTopic
     }
 
     /// <summary>Such as "12 records", for a question before they are deleted.</summary>
-    public static async Task<string> ContentsAsync(Invocation run, IAdminClient admin, TopicDescription topic)
+    public static async Task<string> ContentsAsync(Invocation run, IAdminClient admin, TopicDescription topic) =>
+        await CountAsync(run, admin, topic).ConfigureAwait(false) is { } records ? Counted.Of(records, "record") : "records";
+
+    /// <summary>The offsets between the partitions' starts and ends; null if a leader has not told them.</summary>
+    public static async Task<long?> CountAsync(Invocation run, IAdminClient admin, TopicDescription topic)
     {
         var logs = await ClusterSampler.ForListing(run, admin).LogsAsync([topic], run.Cancellation).ConfigureAwait(false);
-        return logs.Count == topic.Partitions.Length && logs.Values.Total(static log => log.End - log.Start) is { } records
-            ? Counted.Of(records, "record")
-            : "records";
+        return logs.Count == topic.Partitions.Length ? logs.Values.Total(static log => log.End - log.Start) : null;
     }
 
     /// <summary>Says on standard error which figures are missing.</summary>

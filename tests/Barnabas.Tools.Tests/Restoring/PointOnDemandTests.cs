@@ -216,6 +216,26 @@ public sealed class PointOnDemandTests
     }
 
     [Fact]
+    public async Task Emptying_says_how_many_records_arrived_while_it_waited_for_the_point()
+    {
+        await using var kafka = await StartAsync();
+        await using var producer = kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "a", "b", "c");
+        _store.Outcome = static (_, key) =>
+            key.EndsWith(PointList.Name, StringComparison.Ordinal) ? StoreOutcome.Stall : StoreOutcome.Succeed;
+
+        Task<ToolResult> emptying = TopicsAsync(kafka, "empty orders");
+        await Poll.UntilAsync("the point is being saved", LostCluster.Bound, () => _store.Stalled > 0);
+        await LostCluster.SendAsync(producer, Orders, "d", "e");
+        _store.Heal();
+
+        string subject = $"orders on {kafka.BootstrapServers}";
+        Assert.Equal("Emptied topic orders.\n", (await emptying).Out);
+        Assert.StartsWith($"{subject} still has 2 records that arrived while the command ran.\n", (await emptying).Error);
+        Assert.StartsWith($"{subject} is empty.\nA restore point was saved first.", (await TopicsAsync(kafka, "empty orders")).Error);
+    }
+
+    [Fact]
     public async Task A_deleted_topic_comes_back_with_its_last_records()
     {
         await using var site = await StartWithFilesAsync();

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Operations.Topics;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Topics.Verbs;
@@ -34,10 +35,18 @@ internal sealed class EmptyTopicVerb : Tool
         string contents = await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false);
         KnownTopic.WarnIfInternal(run, topic.Name);
         await Confirmation.RequireAsync(run, $"deletes the {contents} of {topic.Name}").ConfigureAwait(false);
-        string? undo = await TopicEmptying.RunAsync(admin, topic.Name, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        LastPoint? point = await TopicEmptying.RunAsync(admin, topic.Name, run.Context.Time, run.Cancellation).ConfigureAwait(false);
         run.Results.Tell($"Emptied topic {topic.Name}.");
-        run.Report(topic.Name, "is empty");
-        KnownTopic.Advise(run, undo);
+
+        // Records stay if they have arrived while the restore point was saved.
+        long? kept = point is { Result.IsSaved: true } ? await KnownTopic.CountAsync(run, admin, topic).ConfigureAwait(false) : 0;
+        run.Report(topic.Name, kept switch
+        {
+            0 => "is empty",
+            { } records => $"still has {Counted.Of(records, "record")} that arrived while the command ran",
+            null => "still has any records that arrived while the command ran",
+        });
+        KnownTopic.Advise(run, point?.AdviceAfterEmptying);
         return 0;
     }
 }
