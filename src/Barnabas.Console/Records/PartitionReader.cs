@@ -19,6 +19,9 @@ namespace Barnabas.WebConsole.Records;
 internal sealed class PartitionReader(
     ApiCall call, PartitionFacts partition, LocalLog? local, TopicSchemas schemas, ReadBudget budget, ReadMemory memory)
 {
+    /// <summary>The state of a transaction at or after the last stable offset.</summary>
+    public const string Undecided = "undecided";
+
     /// <summary>The last version of Fetch that identifies topics by name.</summary>
     private const short VersionWithNames = 12;
 
@@ -138,7 +141,7 @@ internal sealed class PartitionReader(
         while (next < until && batches.MoveNext())
         {
             var batch = batches.Current;
-            string? transaction = aborted.Contains(batch) ? "aborted" : !isStable && batch.Attributes.IsTransactional ? "undecided" : null;
+            string? transaction = aborted.Contains(batch) ? "aborted" : !isStable && batch.Attributes.IsTransactional ? Undecided : null;
             if (batch.Attributes.IsControl)
             {
                 aborted.End(batch.ProducerId);

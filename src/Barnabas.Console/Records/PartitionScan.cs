@@ -8,7 +8,7 @@ namespace Barnabas.WebConsole.Records;
 internal sealed class PartitionScan(
     PartitionReader reader, OffsetRange range, RecordFilter filter, RecordView view, RecordQuery query, ReadMemory memory)
 {
-    private const int MaxHeldBytes = 512 << 10, WindowBytes = 2 << 20, WindowGrowth = 4;
+    private const int MaxHeldBytes = 512 << 10;
 
     /// <summary>In offset order.</summary>
     private readonly LinkedList<Match> _found = [];
@@ -77,10 +77,10 @@ internal sealed class PartitionScan(
         return _unread with { Low = next, Time = time };
     }
 
-    /// <summary>A log can be read only forwards, so this reads a window below the last one and keeps its newest matches.</summary>
+    /// <summary>Keeps the newest matches of the window.</summary>
     private OffsetRange StepBack()
     {
-        long next = Math.Max(_unread.Low, _unread.High - Math.Max(_unread.Window, 1)), high = next, before = reader.BytesRead;
+        long? high = null;
         double? time = null;
         bool Visit(in Record record, string? transaction)
         {
@@ -96,20 +96,14 @@ internal sealed class PartitionScan(
             return true;
         }
 
-        while (next < _unread.High)
+        OffsetRange rest = _unread;
+        if (!BackwardStep.TryRead(reader, ref rest, Visit, () => high))
         {
-            if (reader.BytesRead - before > WindowGrowth * WindowBytes)
-            {
-                // The window grew over a gap that compaction left, and has now reached dense records.
-                Forget();
-                return _unread with { Window = (int)((_unread.High - next) / WindowGrowth) };
-            }
-
-            next = reader.Read(next, _unread.High, Visit);
+            Forget();
+            return rest;
         }
 
-        double growth = Math.Min(WindowGrowth, WindowBytes / (reader.BytesRead - before + 1.0));
-        return _unread with { High = high, Time = time ?? _unread.Time, Window = int.CreateSaturating((_unread.High - high) * growth) };
+        return rest with { Time = time ?? rest.Time };
     }
 
     private void Consider(in Record record, string? transaction)

@@ -17,6 +17,44 @@ internal static class RecordApi
     public static async Task<RecordPage> ReadPageAsync(ApiCall call, RecordQuery query, TopicSchemas schemas, ReadBudget budget, bool isTail = false)
     {
         var filter = new RecordFilter(query.Filter);
+        var (all, reached, gaps) = await PrepareAsync(call, query, budget);
+        var ranges = query.Rest?.DistinctBy(static range => range.Partition) ?? reached.Select(partition => new OffsetRange(
+            partition.Index, query.After?.GetValueOrDefault(partition.Index) ?? (query.From == RecordQuery.Origin.Offset ? query.At : 0), partition.End!.Value));
+        var view = new RecordView(schemas) { PartitionCount = all.Length };
+
+        // The previous page of a tail has been sent.
+        call.Memory.ForceResize(0);
+        var memory = new ReadMemory(call.Memory, call.Aborted);
+        PartitionScan[] scans =
+        [
+            .. from range in ranges
+               let partition = Pick(all, range.Partition)
+               let retained = range with { Low = Math.Max(range.Low, partition.Start ?? 0) }
+               let reader = new PartitionReader(call, partition, LocalLog.Of(call.Node, partition, budget), schemas, budget, memory)
+               select new PartitionScan(reader, retained, filter, view, query, memory),
+        ];
+        var records = scans.All(static scan => scan.IsDone)
+            ? []
+            : await budget.RunAsync(call.Owner, () => RecordSearch.Run(scans, budget, gaps, isTail), call.Aborted);
+        call.Memory.ForceResize(records.Sum(static record => record.Weight));
+        return new(
+            records,
+            [.. scans.Where(static scan => !scan.IsDone).Select(static scan => scan.Rest)],
+            reached.ToDictionary(static partition => partition.Index, static partition => partition.End!.Value),
+            scans.Sum(static scan => scan.BytesRead),
+            gaps)
+        {
+            Meaning = filter.Meaning,
+            Unreadable = Array.Find(scans, static scan => scan.Unreadable > 0) is { UnreadableExample: { } example }
+                ? new(scans.Sum(static scan => scan.Unreadable), example)
+                : null,
+        };
+    }
+
+    /// <summary>Parses the query's schemas, and finds the offsets between which it reads each of its partitions.</summary>
+    public static async Task<(PartitionFacts[] All, PartitionFacts[] Reached, List<string> Gaps)> PrepareAsync(
+        ApiCall call, RecordQuery query, ReadBudget budget)
+    {
         var brokers = call.Session.Brokers;
         var all = await brokers.PartitionsAsync(call["topic"]);
         await ParseAsync(query.PastedKeySchema, "key", budget, call);
@@ -49,37 +87,7 @@ internal static class RecordApi
             ? "its leader cannot be reached, or cannot search by time"
             : "its leader cannot be reached";
         List<string> gaps = [.. chosen.Except(reached).Select(partition => $"The records of partition {partition.Index} are unknown: {cause}.")];
-        var ranges = query.Rest?.DistinctBy(static range => range.Partition) ?? reached.Select(partition => new OffsetRange(
-            partition.Index, query.After?.GetValueOrDefault(partition.Index) ?? (query.From == RecordQuery.Origin.Offset ? query.At : 0), partition.End!.Value));
-        var view = new RecordView(schemas) { PartitionCount = all.Length };
-
-        // The previous page of a tail has been sent.
-        call.Memory.ForceResize(0);
-        var memory = new ReadMemory(call.Memory, call.Aborted);
-        PartitionScan[] scans =
-        [
-            .. from range in ranges
-               let partition = Pick(all, range.Partition)
-               let retained = range with { Low = Math.Max(range.Low, partition.Start ?? 0) }
-               let reader = new PartitionReader(call, partition, LocalLog.Of(call.Node, partition, budget), schemas, budget, memory)
-               select new PartitionScan(reader, retained, filter, view, query, memory),
-        ];
-        var records = scans.All(static scan => scan.IsDone)
-            ? []
-            : await budget.RunAsync(call.Owner, () => RecordSearch.Run(scans, budget, gaps, isTail), call.Aborted);
-        call.Memory.ForceResize(records.Sum(static record => record.Weight));
-        return new(
-            records,
-            [.. scans.Where(static scan => !scan.IsDone).Select(static scan => scan.Rest)],
-            reached.ToDictionary(static partition => partition.Index, static partition => partition.End!.Value),
-            scans.Sum(static scan => scan.BytesRead),
-            gaps)
-        {
-            Meaning = filter.Meaning,
-            Unreadable = Array.Find(scans, static scan => scan.Unreadable > 0) is { UnreadableExample: { } example }
-                ? new(scans.Sum(static scan => scan.Unreadable), example)
-                : null,
-        };
+        return (all, reached, gaps);
     }
 
     /// <summary>Takes the turn of a search, so that large schemas cannot occupy the node's threads.</summary>

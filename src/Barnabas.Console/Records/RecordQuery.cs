@@ -37,6 +37,9 @@ internal sealed record RecordQuery
     /// <summary>What the previous page left unread.</summary>
     public OffsetRange[]? Rest { get; init; }
 
+    /// <summary>For the latest values: the <see cref="SeenKeys"/> of the previous page.</summary>
+    public byte[]? Seen { get; init; }
+
     /// <summary>For a live tail: the end of each partition at the previous call.</summary>
     public Dictionary<int, long>? After { get; init; }
 

@@ -21,7 +21,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
     /// <summary>Whether a read-only console serves the route. One that is not named here counts as a change.</summary>
     public static bool OnlyReads(string route) => route.StartsWith("GET ", StringComparison.Ordinal)
         || route.EndsWith("/preview", StringComparison.Ordinal)
-        || route is "POST /records/search" or "POST /records/tail" or "POST /subject/check";
+        || route is "POST /records/search" or "POST /records/latest" or "POST /records/tail" or "POST /subject/check";
 
     public Task<object> AnswerAsync(string route, ApiCall call) => route switch
     {
@@ -37,6 +37,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "POST /topic/config/preview" => ConfigApi.PreviewTopicAsync(call, time),
         "PUT /topic/config" => ChangeAsync(call, ConfigApi.AlterTopicAsync),
         "POST /records/search" => RecordApi.SearchAsync(call, _budget),
+        "POST /records/latest" => LatestApi.SearchAsync(call, _budget),
         "POST /records" => ProduceApi.ProduceAsync(call, time),
         "GET /records/schema" => ProduceApi.DescribeSchemaAsync(call),
         "POST /redrive/preview" => _redrives.PreviewAsync(call),

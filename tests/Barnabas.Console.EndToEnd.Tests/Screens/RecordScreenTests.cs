@@ -66,6 +66,39 @@ public sealed class RecordScreenTests(ShopInBrowser shop)
     }
 
     [Fact]
+    public async Task A_compacted_topic_shows_the_latest_value_of_each_key_and_says_when_keys_are_missing()
+    {
+        await shop.Site.Cluster.CreateTopicAsync("prices", 1, ("cleanup.policy", "compact"));
+        await using var producer = shop.Site.Cluster.CreateProducer<string, string?>();
+        await Task.WhenAll(Enumerable.Range(0, 500).Select(number =>
+            producer.SendAsync(new("prices", $"sku-{number % 250}", $$"""{"price":{{number}}}"""))));
+        await producer.SendAsync(new("prices", "sku-249", null));
+        await producer.SendAsync(new("prices", "sku-248", "<b>sold out</b>"));
+
+        var tab = await shop.OpenAsync("topic?topic=prices");
+        await tab.PressAsync("Show each key's latest value");
+        await tab.SeeAsync("200 keys");
+        await tab.SeeAsync("This list is incomplete");
+        await tab.SeeAsync("sku-248 <b>sold out</b>");
+        await tab.InspectAsync("latest");
+        await tab.PressAsync("Load more");
+        await tab.SeeAsync("249 keys");
+        await tab.SeeAsync("""250 sku-0 {"price":250}""");
+        await tab.MissAsync("incomplete");
+        await tab.MissAsync("sku-249");
+
+        await tab.FillAsync("Filter", ".price<251");
+        await tab.PressAsync("Search");
+        await tab.SeeAsync("1 key ·");
+        await tab.MissAsync("Compaction may have removed");
+        await tab.FillAsync("Until", "2100-01-01T00:00");
+        await tab.PressAsync("Search");
+        await tab.SeeAsync("Compaction may have removed");
+        await tab.PressAsync("Show all records");
+        await tab.SeeAsync("50 records");
+    }
+
+    [Fact]
     public async Task A_live_tail_shows_what_is_produced()
     {
         await shop.Site.Cluster.CreateTopicAsync("tail", 2);

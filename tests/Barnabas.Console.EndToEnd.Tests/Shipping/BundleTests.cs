@@ -10,15 +10,26 @@ public sealed class BundleTests
     [Fact]
     public async Task The_committed_bundle_is_what_the_sources_build()
     {
-        Assert.SkipWhen(Machine.Find("npm") is null, "npm is not installed");
+        await InstallAsync();
         string rebuilt = Machine.InCheckout("artifacts/console-bundle");
+        await NpmAsync("run", "build", "--", rebuilt);
+        Assert.True(Contents(Committed).SequenceEqual(Contents(rebuilt)), "The bundle is out of date: run `npm run build` in web/.");
+    }
+
+    [Fact]
+    public async Task The_unit_tests_of_the_web_app_pass()
+    {
+        await InstallAsync();
+        await NpmAsync("test");
+    }
+
+    private static async Task InstallAsync()
+    {
+        Assert.SkipWhen(Machine.Find("npm") is null, "npm is not installed");
         if (File.GetLastWriteTimeUtc(Machine.InCheckout("web/node_modules/.package-lock.json")) < File.GetLastWriteTimeUtc(Machine.InCheckout("web/package-lock.json")))
         {
             await NpmAsync("ci", "--ignore-scripts", "--no-audit");
         }
-
-        await NpmAsync("run", "build", "--", rebuilt);
-        Assert.True(Contents(Committed).SequenceEqual(Contents(rebuilt)), "The bundle is out of date: run `npm run build` in web/.");
     }
 
     private static IEnumerable<string> Contents(string directory) => Directory.GetFiles(directory).Order().Select(file => File.ReadAllText(file).ReplaceLineEndings());

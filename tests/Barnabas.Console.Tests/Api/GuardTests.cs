@@ -39,6 +39,7 @@ public sealed class GuardTests(Shop shop)
     [InlineData("GET group?group=nobody", "{}", 404, "nobody")]
     [InlineData("POST topic?topic=typo", """{"partition":3}""", 400, "'partition'")]
     [InlineData("POST records/search?topic=absent", "{}", 404, "no topic absent")]
+    [InlineData("POST records/latest?topic=absent", "{}", 404, "no topic absent")]
     [InlineData("POST records?topic=shop.orders", """{"value":"","partition":3}""", 400, "0 to 2")]
     [InlineData("POST records?topic=shop.orders", "{}", 400, "value")]
     [InlineData("PUT topic/config?topic=shop.orders", """{"retention.ms":"soon"}""", 400, "soon")]
@@ -95,6 +96,8 @@ public sealed class GuardTests(Shop shop)
         }
 
         Assert.Single((await site.CallAsync("POST records/search?topic=open", new { }))["records"]!.AsArray());
+        Assert.Single((await site.CallAsync("POST records/latest?topic=open", new { }))["records"]!.AsArray());
+        await site.CallAsync("POST records/latest?topic=listed", new { }, HttpStatusCode.Forbidden);
         await site.CallAsync("POST records?topic=open", new { value = "" }, HttpStatusCode.Forbidden);
         string[] forbidden =
         [

@@ -9,6 +9,7 @@ public sealed class ReadMemoryTests(Shop shop)
 {
     [Theory]
     [InlineData("records/search", "searched")]
+    [InlineData("records/latest", "searched-for-keys")]
     [InlineData("redrive/preview", "previewed")]
     public async Task A_large_batch_waits_for_the_budget_and_gives_its_memory_back(string route, string topic)
     {

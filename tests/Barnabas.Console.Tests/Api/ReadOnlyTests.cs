@@ -21,6 +21,7 @@ public sealed partial class ReadOnlyTests
 
         Assert.True((bool)(await site.CallAsync("GET session"))["isReadOnly"]!);
         Assert.Equal(3, (await site.CallAsync("POST records/search?topic=orders", new { }))["records"]!.AsArray().Count);
+        Assert.Equal(3, (await site.CallAsync("POST records/latest?topic=orders", new { }))["records"]!.AsArray().Count);
 
         await site.Http.AskAsync(site.Url, "POST /subjects/orders-value/versions", 200, RegistryCalls.Schema);
         foreach (string call in (string[])["DELETE /subjects/orders-value", "PUT /config", "PUT /mode"])

@@ -1,18 +1,26 @@
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { decoderOf, hasSchema } from "../formats/decode";
 import { Field, Opens, optionalNumber, submitting, valuesOf, type Values } from "../page/forms";
-import { Gaps, Notice } from "../page/layout";
+import { Gaps, Lines, Notice } from "../page/layout";
 import { href, parameter, setParameters } from "../page/route";
 import { time, timeIn, zone } from "../page/time";
 import { bytes, count, visible } from "../page/words";
 import { csv, json, useDownload } from "./download";
 import { Formats, pastedSchemas, savedFormats } from "./formats";
+import { incompleteness } from "./latest";
 import { LinkedRecord } from "./link";
 import { RecordTable } from "./list";
 import type { Produced } from "./produce";
 import { offsetsIn, useSearch } from "./search";
 
-const origins = { newest: "Newest first", oldest: "Oldest first", offset: "From an offset", time: "From a time", live: "Live tail" };
+const origins = {
+    newest: "Newest first",
+    oldest: "Oldest first",
+    offset: "From an offset",
+    time: "From a time",
+    live: "Live tail",
+    latest: "Latest per key",
+};
 
 const examples = {
     '"timed out"': "The key, the value or a header contains this text. Case matters.",
@@ -26,7 +34,7 @@ const examples = {
     "value IS NULL": "Tombstones. For a field or a header: it is null or missing.",
 };
 
-export function Records({ topic }: { topic: string }) {
+export function Records({ topic, isCompacted }: { topic: string; isCompacted: boolean }) {
     const from = parameter("from") || "newest",
         at = optionalNumber(parameter("at")),
         until = optionalNumber(parameter("until")),
@@ -47,7 +55,7 @@ export function Records({ topic }: { topic: string }) {
     const [produced, setProduced] = useState<Produced>();
     // Only a phone hides the options. It shows those that narrow the list.
     const [wantsOptions, setWantsOptions] = useState<boolean>();
-    const showsOptions = wantsOptions ?? (from !== "newest" || until !== undefined || query.partition !== undefined);
+    const showsOptions = wantsOptions ?? ((from !== "newest" && !search.isLatest) || until !== undefined || query.partition !== undefined);
     const optional = showsOptions ? "" : "folded";
     const saving = useDownload(topic, query, search.records, formats, decoders);
 
@@ -74,9 +82,16 @@ export function Records({ topic }: { topic: string }) {
     }
 
     const left = offsetsIn(search.rest);
+    const lack =
+        search.isLatest &&
+        incompleteness(
+            { ...search, values: search.records.length, left, hasFailed: !!search.error || search.gaps.length > 0, isUnstarted: !search.rest },
+            topic,
+        );
     const status = [
         search.isLive ? (search.isBusy ? "Live" : "Paused") : search.isBusy && "Searching…",
-        count(search.records.length, "record"),
+        count(search.records.length, search.isLatest ? "key" : "record"),
+        search.isLatest && !until && search.beganAt && `as of ${time(search.beganAt).slice(0, -4)}`,
         until && !search.isLive && "each partition ends at its first later record",
         filter && search.bytesRead && `${bytes(search.bytesRead)} read`,
         left && `${count(left, "offset")} to go`,
@@ -113,15 +128,22 @@ export function Records({ topic }: { topic: string }) {
                 {(search.isBusy || search.isLive) && (
                     <button onClick={search.isBusy ? search.stop : search.resume}>{search.isBusy ? "Pause" : "Resume"}</button>
                 )}
+                {(isCompacted || search.isLatest) && (
+                    <button onClick={() => setParameters({ from: search.isLatest ? "" : "latest", at: "", record: "" })}>
+                        {search.isLatest ? "Show all records" : "Show each key's latest value"}
+                    </button>
+                )}
                 <div class={`row ${saving.read === undefined ? optional : ""}`}>
                     <Opens onlyReads dialog={<Formats topic={topic} onSave={setFormats} />}>
                         Formats
                     </Opens>
                     {saving.read === undefined ? (
-                        <>
-                            <button onClick={() => saving.start(json)}>Download JSON</button>
-                            <button onClick={() => saving.start(csv)}>Download CSV</button>
-                        </>
+                        !search.isLatest && (
+                            <>
+                                <button onClick={() => saving.start(json)}>Download JSON</button>
+                                <button onClick={() => saving.start(csv)}>Download CSV</button>
+                            </>
+                        )
                     ) : (
                         <button onClick={saving.stop}>Stop the download</button>
                     )}
@@ -145,6 +167,14 @@ export function Records({ topic }: { topic: string }) {
                     `The filter has left out ${count(search.unreadable.records, "record")} whose fields it cannot read. ${visible(search.unreadable.example)}` +
                         (hasPastedSchema ? " A pasted schema serves only this page; filters use the registry." : "")}
             </Notice>
+            <Notice tone="warn">{lack}</Notice>
+            <Notice tone="warn">
+                {search.isLatest &&
+                    isCompacted &&
+                    until !== undefined &&
+                    "Compaction may have removed values of that time, so keys that were written again later can be missing."}
+            </Notice>
+            <Lines tone="warn" lines={search.notes ?? []} most={6} />
             <Gaps gaps={search.gaps} />
             <LinkedRecord topic={topic} records={search.records} decoders={decoders} isComplete={!search.isBusy && !search.error && !search.gaps.length} />
             <RecordTable
@@ -152,14 +182,16 @@ export function Records({ topic }: { topic: string }) {
                 records={search.records}
                 decoders={decoders}
                 empty={
-                    search.isBusy || left || search.error || search.gaps.length
+                    search.isBusy || left || search.error || search.gaps.length || lack
                         ? "Nothing so far."
-                        : filter
-                          ? `No ${search.unreadable ? "readable " : ""}record matches the filter.`
-                          : "There are no records here."
+                        : search.isLatest
+                          ? `No key has a value${filter ? " that matches the filter" : ""}.`
+                          : filter
+                            ? `No ${search.unreadable ? "readable " : ""}record matches the filter.`
+                            : "There are no records here."
                 }
             />
-            {left > 0 && (
+            {left > 0 && !search.isAtLimit && (
                 <div class="row end">
                     <button onClick={search.resume}>Load more</button>
                 </div>

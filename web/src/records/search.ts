@@ -1,6 +1,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { call, messageOf, url } from "../page/api";
 import { follow } from "../page/live";
+import { latestPageSize, limitOf, maxRunMs } from "./latest";
 
 export type Part = "key" | "value";
 
@@ -69,6 +70,10 @@ interface Page {
     gaps: string[];
     meaning?: string;
     unreadable?: { records: number; example: string };
+    /** Only for the latest values: the keys that the node has met, what the values alone would hide, and the limit if it is reached. */
+    seen?: string;
+    notes?: string[];
+    keyLimit?: number | null;
 }
 
 interface Found extends Omit<Page, "rest" | "ends"> {
@@ -77,6 +82,9 @@ interface Found extends Omit<Page, "rest" | "ends"> {
     /** The gaps of the first page. A partition that it could not reach is no part of the search, even if it returns. */
     omitted?: string[];
     skipped: number;
+    /** For the latest values: the characters of their JSON, and when the search began. */
+    size: number;
+    beganAt?: number;
     isBusy: boolean;
     error?: string;
 }
@@ -84,7 +92,7 @@ interface Found extends Omit<Page, "rest" | "ends"> {
 const pageSize = 50,
     tailSize = 200;
 
-const nothing: Found = { records: [], bytesRead: 0, gaps: [], skipped: 0, isBusy: true };
+const nothing: Found = { records: [], bytesRead: 0, gaps: [], skipped: 0, size: 0, isBusy: true };
 
 export const offsetsIn = (ranges: Range[] = []) => ranges.reduce((sum, range) => sum + range.high - range.low, 0);
 
@@ -124,6 +132,15 @@ const append = (found: Found, page: Page): Found => ({
     unreadable: addUnreadable(found, page),
 });
 
+const appendLatest = (found: Found, page: Page): Found => ({
+    ...append(found, page),
+    records: [...found.records, ...page.records].sort((one, other) => other.timestamp - one.timestamp),
+    notes: [...new Set([...(found.notes ?? []), ...(page.notes ?? [])])],
+    size: found.size + JSON.stringify(page.records).length,
+});
+
+const isAtLimit = (found: Found) => !!limitOf({ ...found, values: found.records.length });
+
 /** A tail stays at the end of a busy topic, and counts what it passes over. */
 const prepend = (found: Found, page: Page): Found => ({
     ...found,
@@ -140,12 +157,14 @@ const prepend = (found: Found, page: Page): Found => ({
 export function useSearch(topic: string, query: Query) {
     const [state, setState] = useState(nothing);
     const running = useRef(new AbortController());
-    const isLive = query.from === "live";
+    const isLive = query.from === "live",
+        isLatest = query.from === "latest";
 
     async function run(start: Found) {
         running.current.abort();
         const { signal } = (running.current = new AbortController());
-        let found: Found = { ...start, error: undefined, isBusy: true };
+        const began = Date.now();
+        let found: Found = { ...start, error: undefined, isBusy: true, beganAt: start.rest ? start.beganAt : began };
         setState(found);
         if (isLive)
             return follow<Page>(
@@ -156,10 +175,13 @@ export function useSearch(topic: string, query: Query) {
             );
         while (found.isBusy) {
             try {
-                const page = await call<Page>("POST", url("records/search", { topic }), { ...query, rest: found.rest }, signal);
+                const body = { ...query, rest: found.rest, ...(isLatest && { from: undefined, seen: found.seen }) };
+                const page = await call<Page>("POST", url(isLatest ? "records/latest" : "records/search", { topic }), body, signal);
                 const before = found.rest;
-                found = append(found, page);
-                found.isBusy = !isStuck(page, before) && offsetsIn(found.rest) > 0 && found.records.length < start.records.length + pageSize;
+                found = (isLatest ? appendLatest : append)(found, page);
+                const added = found.records.length - start.records.length;
+                const wantsMore = isLatest ? added < latestPageSize && Date.now() - began < maxRunMs && !isAtLimit(found) : added < pageSize;
+                found.isBusy = !isStuck(page, before) && offsetsIn(found.rest) > 0 && wantsMore;
             } catch (failure) {
                 found = { ...found, error: messageOf(failure), isBusy: false };
             }
@@ -178,5 +200,5 @@ export function useSearch(topic: string, query: Query) {
         restart();
         return () => running.current.abort();
     }, [topic, JSON.stringify(query)]);
-    return { ...state, isLive, stop, restart, resume: () => run(state) };
+    return { ...state, isLive, isLatest, isAtLimit: isLatest && isAtLimit(state), stop, restart, resume: () => run(state) };
 }

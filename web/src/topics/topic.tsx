@@ -102,7 +102,7 @@ export function Topic() {
                         <Tabs
                             query={{ topic }}
                             tabs={{
-                                Records: <Records key={timesEmptied} topic={topic} />,
+                                Records: <Records key={timesEmptied} topic={topic} isCompacted={!!cleanupPolicy?.includes("compact")} />,
                                 Partitions: <Partitions topic={topic} partitions={partitions} tiers={tiers} />,
                                 Groups: (
                                     <GroupTable

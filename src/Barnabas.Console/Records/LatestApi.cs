@@ -1,0 +1,101 @@
+using Barnabas.Operations.Decoding;
+using Barnabas.Operations.Filters;
+using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Sessions;
+using Barnabas.WebConsole.Surveys;
+
+namespace Barnabas.WebConsole.Records;
+
+/// <summary>The call that reads the latest value of each key, page by page. Stateless.</summary>
+internal static class LatestApi
+{
+    public static async Task<object> SearchAsync(ApiCall call, ReadBudget budget)
+    {
+        var query = await call.ReadAsync<RecordQuery>() with { From = RecordQuery.Origin.Newest, After = null };
+        if ((query.Rest is null) != (query.Seen is null))
+        {
+            throw new Refusal("A further page needs both rest and seen of the previous page, or it would have outdated values.");
+        }
+
+        var filter = new RecordFilter(query.Filter);
+        var (all, reached, gaps) = await RecordApi.PrepareAsync(call, query, budget);
+        List<string> notes = [];
+        var ranges = query.Rest?.DistinctBy(static range => range.Partition) ?? await StableRangesAsync(call, reached, gaps, notes);
+
+        await call.Memory.GrowAsync((long)SeenKeys.BytesPerKey * SeenKeys.CountIn(query.Seen), call.Aborted);
+        var memory = new ReadMemory(call.Memory, call.Aborted);
+        TopicSchemas schemas = RecordApi.SchemasOf(call);
+        (PartitionReader Reader, OffsetRange Unread)[] partitions =
+        [
+            .. from range in ranges
+               let partition = RecordApi.Pick(all, range.Partition)
+               let reader = new PartitionReader(call, partition, LocalLog.Of(call.Node, partition, budget), schemas, budget, memory)
+               select (reader, range with { Low = Math.Max(range.Low, partition.Start ?? 0) }),
+        ];
+        return await budget.RunAsync(call.Owner, ReadPage, call.Aborted);
+
+        Fields ReadPage()
+        {
+            var seen = new SeenKeys(query.Seen);
+            var search = new LatestSearch(query, filter, new RecordView(schemas) { PartitionCount = all.Length }, seen, memory);
+            OffsetRange[] rest = search.Run(partitions, budget, gaps);
+            byte[] saved = seen.Save();
+            call.Memory.ForceResize(saved.Length + search.Values.Sum(static record => record.Weight));
+            return new Fields
+            {
+                ["records"] = search.Values,
+                ["rest"] = rest,
+                ["seen"] = saved,
+                ["bytesRead"] = partitions.Sum(static one => one.Reader.BytesRead),
+                ["gaps"] = gaps,
+                ["notes"] = notes.Concat(NotesOf(search, seen)),
+                ["meaning"] = filter.Meaning,
+                ["unreadable"] = search.Unreadable,
+                ["keyLimit"] = seen.Room == 0 ? SeenKeys.MaxKeys : null,
+            };
+        }
+    }
+
+    /// <summary>Ends each partition where a consumer with read_committed would wait.</summary>
+    private static async Task<IEnumerable<OffsetRange>> StableRangesAsync(
+        ApiCall call, PartitionFacts[] partitions, List<string> gaps, List<string> notes)
+    {
+        // The leaders' responses arrive on several threads.
+        long?[] stableOffsets = new long?[partitions.Select(static partition => partition.Index + 1).DefaultIfEmpty().Max()];
+        await call.Session.Brokers.ListOffsetsAsync(
+            partitions, BrokerCalls.Latest, (partition, offset) => stableOffsets[partition.Index] = offset, isCommitted: true);
+        List<OffsetRange> ranges = [];
+        foreach (PartitionFacts partition in partitions)
+        {
+            if (stableOffsets[partition.Index] is not { } stable)
+            {
+                gaps.Add($"The records of partition {partition.Index} are unknown: its leader cannot be reached.");
+                continue;
+            }
+
+            if (stable < partition.End)
+            {
+                notes.Add($"Partition {partition.Index} has an open transaction, so its records from offset {stable} on do not count yet. "
+                    + "Its keys may have newer values there.");
+            }
+
+            ranges.Add(new OffsetRange(partition.Index, 0, Math.Min(stable, partition.End!.Value)));
+        }
+
+        return ranges;
+    }
+
+    /// <summary>What the values alone would hide.</summary>
+    private static IEnumerable<string> NotesOf(LatestSearch search, SeenKeys seen)
+    {
+        if (search.HasKeylessRecords)
+        {
+            yield return "Records without a key are left out.";
+        }
+
+        if (seen.HasSplitKeys)
+        {
+            yield return "Some keys are in several partitions. A record replaces or deletes a value only within its own partition.";
+        }
+    }
+}
