@@ -25,8 +25,8 @@ internal sealed class EarlierLimits
         // One change can lower a limit and raise the other, and the raised one may by now keep records.
         _wanted = new()
         {
-            [Retention.Time] = LastAfter(static (before, after) => IsRaised(before.Limits.Ms, after.Limits.Ms)),
-            [Retention.Size] = LastAfter(static (before, after) => IsRaised(before.Limits.Bytes, after.Limits.Bytes)),
+            [Retention.Time] = LastAfter(static (before, after) => IsCorrected(before, after, Retention.Time, static limits => limits.Ms)),
+            [Retention.Size] = LastAfter(static (before, after) => IsCorrected(before, after, Retention.Size, static limits => limits.Bytes)),
             [Retention.Policy] =
                 LastAfter(static (before, after) => before.Limits.Policy != after.Limits.Policy && !IsLowered(before, after)),
         };
@@ -57,9 +57,10 @@ internal sealed class EarlierLimits
         RestoredLimits.RetentionOf(after.Limits).KeepsLessThan(RestoredLimits.RetentionOf(before.Limits));
 
     /// <summary>
-    /// Separates the limits of time and size that delete no restored record up to a time, from the settings that remain.
+    /// Puts back the limits of time and size that delete no restored record up to a time, and marks the others as lifted. Also returns
+    /// the settings that remain to be made.
     /// </summary>
-    public (List<ConfigAlteration> Safe, List<string> Remaining) For(RestoredContent content, long untilMs)
+    public (List<ConfigAlteration> Changes, List<string> Remaining) For(RestoredContent content, long untilMs)
     {
         (ConfigAlteration Change, string Setting, bool Deletes)[] limits =
         [
@@ -67,14 +68,26 @@ internal sealed class EarlierLimits
             (Size, $"{Retention.Size}={Limits.Bytes}", content.MaxPartitionBytes > MaxFill * Retention.MaxBytes),
         ];
         return (
-            [.. limits.Where(static limit => !limit.Deletes).Select(static limit => limit.Change)],
+            [.. limits.Select(static limit => limit.Deletes ? RestoredLimits.Lift(limit.Change.Name) : limit.Change)],
             [.. limits.Where(static limit => limit.Deletes).Select(static limit => limit.Setting)]);
     }
 
+    /// <summary>Whether the operator has raised a limit, or has chosen to do without one that a restore had lifted.</summary>
+    private static bool IsCorrected(TopicState before, TopicState after, string key, Func<TopicLimits, long> limitOf) =>
+        IsRaised(limitOf(before.Limits), limitOf(after.Limits))
+        || (RestoredLimits.IsLifted(before.Topic, key) && !RestoredLimits.IsLifted(after.Topic, key) && limitOf(after.Limits) < 0);
+
     private static bool IsRaised(long before, long after) => before >= 0 && (after < 0 || after > before);
 
-    private ConfigAlteration Change(string key, string value, string inherited) =>
-        Inherits(key, value, inherited) ? ConfigAlteration.Delete(key) : ConfigAlteration.Set(key, value);
+    private ConfigAlteration Change(string key, string value, string inherited)
+    {
+        if (RestoredLimits.IsLifted(_wanted[key].Topic, key))
+        {
+            return RestoredLimits.Lift(key);
+        }
+
+        return Inherits(key, value, inherited) ? ConfigAlteration.Delete(key) : ConfigAlteration.Set(key, value);
+    }
 
     private bool Inherits(string key, string value, string inherited) =>
         value == inherited && !_wanted[key].Topic.Settings.ContainsKey(key);

@@ -5,6 +5,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
@@ -36,7 +37,7 @@ internal sealed class PresentTopic(Invocation run, AdminClient admin, string nam
         var known = settings.Entries.Values.Where(static entry => entry.Value is not null).ToList();
         SavedTopic effective = state.Topic with { Settings = known.ToDictionary(static entry => entry.Name, static entry => entry.Value!) };
         var own = known.Where(static entry => entry.Source == ConfigSource.DynamicTopic || entry is { Name: MirrorSetting.Key, Value: not "" })
-            .ToDictionary(static entry => entry.Name, static entry => entry.Value!);
+            .ToDictionary(static entry => entry.Name, static entry => RetentionReminder.IsLifted(entry) ? LiftedLimit.Value : entry.Value!);
         SavedTopic topic = state.Topic with { Settings = own };
 
         // Inherited limits take the form in which a point saves them, so that the two can be compared.
@@ -89,7 +90,8 @@ internal sealed class PresentTopic(Invocation run, AdminClient admin, string nam
     private async Task<ConfigDescription?> SettingsAsync()
     {
         var resource = ConfigResource.Topic(name);
-        var settings = (await admin.DescribeConfigsAsync([resource], null, CancellationToken.None).ConfigureAwait(false))[resource];
+        var settings = (await admin.DescribeConfigsAsync([resource], RetentionReminder.Options, CancellationToken.None)
+            .ConfigureAwait(false))[resource];
         return settings.Error?.Code == ErrorCode.UnknownTopicOrPartition ? null : settings.EnsureSuccess();
     }
 }

@@ -1,6 +1,8 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Restoring;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Operations.Settings;
+using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Cli.Restoring;
 
@@ -16,6 +18,14 @@ internal sealed class RestoredLimits(TopicHistory history, SavedTopic saved, Sav
 
     /// <summary>Null if the topic takes the brokers' default.</summary>
     public string? Policy => EndsCompaction ? "delete" : saved.Settings.GetValueOrDefault(Retention.Policy);
+
+    /// <summary>Marks the limits that the saved topic had, or that an earlier restore has lifted, so that the tools remind of them.</summary>
+    public IReadOnlyCollection<ConfigAlteration> Lifted =>
+    [
+        .. from limit in new[] { (Key: Retention.Time, Value: _saved.Ms), (Key: Retention.Size, Value: _saved.Bytes) }
+           where limit.Value >= 0 || IsLifted(saved, limit.Key)
+           select Lift(limit.Key),
+    ];
 
     private bool EndsCompaction => _saved.IsCompacted && history.BecameCompacted;
 
@@ -41,6 +51,10 @@ internal sealed class RestoredLimits(TopicHistory history, SavedTopic saved, Sav
             ? $"After the restore, {name} {after}."
             : $"After the restore, {name} {after}, so that no restored record is deleted. Set the right limits with barnabas topics set.";
     }
+
+    public static ConfigAlteration Lift(string key) => ConfigAlteration.Set(key, LiftedLimit.Value);
+
+    public static bool IsLifted(SavedTopic topic, string key) => topic.Settings.GetValueOrDefault(key) == LiftedLimit.Value;
 
     public static Retention RetentionOf(TopicLimits limits) => Retention.Of(key => key switch
     {

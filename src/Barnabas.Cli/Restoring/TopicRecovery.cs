@@ -26,6 +26,9 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
     /// </summary>
     public EarlierLimits? Earlier { get; init; }
 
+    /// <summary>For <c>restore</c>: marks the limits that stay lifted.</summary>
+    public IReadOnlyCollection<ConfigAlteration> Lifted { get; init; } = [];
+
     /// <summary>The cleanup policy of the restored topic; null for the brokers' default.</summary>
     public required string? Policy { get; init; }
 
@@ -188,13 +191,13 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
 
         IEnumerable<ConfigAlteration> LimitsOf(RestoredContent content)
         {
-            List<ConfigAlteration> safe = [];
+            List<ConfigAlteration> limits = [.. Lifted];
             if (Earlier is not null)
             {
-                (safe, remaining) = Earlier.For(content, site.Run.Context.NowMs + site.Request.Node.LogRetentionCheckIntervalMs + MarginMs);
+                (limits, remaining) = Earlier.For(content, site.Run.Context.NowMs + site.Request.Node.LogRetentionCheckIntervalMs + MarginMs);
             }
 
-            return [.. safe, Policy is null ? ConfigAlteration.Delete(Retention.Policy) : ConfigAlteration.Set(Retention.Policy, Policy)];
+            return [.. limits, Policy is null ? ConfigAlteration.Delete(Retention.Policy) : ConfigAlteration.Set(Retention.Policy, Policy)];
         }
     }
 

@@ -76,7 +76,7 @@ internal sealed class TopicRestore(Connection connection)
         try
         {
             TopicState? present = await RequireReplaceableAsync(site, plan.Replaced).ConfigureAwait(false);
-            var recovery = new TopicRecovery(site, plan.Mark, _confirmation) { Policy = limits.Policy };
+            var recovery = new TopicRecovery(site, plan.Mark, _confirmation) { Policy = limits.Policy, Lifted = limits.Lifted };
             await recovery.RunAsync(plan.Chain, groups, present).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)

@@ -61,6 +61,7 @@ internal static class TopicApi
             ["retention"] = storage?.Retention?.ToString(),
             ["copy"] = storage?.IsCopy == true ? (await TopicCopies.DescribeAsync(call, survey, [topic], time))[0] : null,
             ["isHeldByRestore"] = storage?.Mirror?.SourceCluster == MirrorSetting.Backup,
+            ["retentionReminder"] = await ReminderAsync(call, topic.Name, storage),
             ["mayProduce"] = rights.Allow(AclOperation.Write),
             ["mayEmpty"] = rights.Allow(AclOperation.Delete),
 
@@ -112,6 +113,22 @@ internal static class TopicApi
     public static async Task<string?> EmptyAsync(ApiCall call, TimeProvider time) =>
         (await TopicEmptying.RunAsync(call.Admin, call["topic"], time, call.Aborted))?.AdviceAfterEmptying;
 
+    /// <summary>Only a topic that overrides a limit, and has none, costs a request. If that fails, the page's next refresh tries again.</summary>
+    private static async Task<Fields?> ReminderAsync(ApiCall call, string topic, TopicStorage? storage)
+    {
+        if (storage is not { IsCopy: false, OverridesLimit: true } || !RetentionReminder.MayApplyTo(storage.Retention))
+        {
+            return null;
+        }
+
+        var resource = ConfigResource.Topic(topic);
+        var options = RetentionReminder.Options with { Timeout = LogBoundsLookup.ShortTimeout };
+        var settings = (await call.Admin.DescribeConfigsAsync([resource], options, call.Aborted))[resource];
+        return settings.IsSuccess && RetentionReminder.Of(topic, settings.Value) is { } reminder
+            ? new Fields { ["text"] = reminder.Text, ["command"] = reminder.Command }
+            : null;
+    }
+
     /// <summary>Leaves out the topics whose configuration the user may not see.</summary>
     private static async Task<Dictionary<string, TopicStorage>> StorageOfAsync(
         ApiCall call, IEnumerable<string> topics, Dictionary<string, Rights>? rights = null)
@@ -137,7 +154,11 @@ internal static class TopicApi
                         policy.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
                         bool.TryParse(ValueOf(Retention.Tiering), out bool isTiered) && isTiered,
                         MirrorSetting.Parse(ValueOf(MirrorSetting.Key)),
-                        ValueOf(Retention.Time) is null ? null : Retention.Of(key => ValueOf(key) ?? "-1"));
+                        ValueOf(Retention.Time) is null ? null : Retention.Of(key => ValueOf(key) ?? "-1"))
+                    {
+                        OverridesLimit = result.Configs.Exists(static config =>
+                            config is { Name: Retention.Time or Retention.Size, ConfigSource: (sbyte)ConfigSource.DynamicTopic }),
+                    };
                 }
             }
         }
@@ -158,6 +179,8 @@ internal static class TopicApi
     private sealed record TopicStorage(string[] CleanupPolicy, bool IsTiered, MirrorSetting? Mirror, Retention? Retention)
     {
         public bool IsCopy => Mirror is not null;
+
+        public bool OverridesLimit { get; init; }
     }
 
     internal sealed record Creation(int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Config = null);

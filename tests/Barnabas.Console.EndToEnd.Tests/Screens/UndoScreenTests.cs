@@ -7,6 +7,20 @@ namespace Barnabas.WebConsole.EndToEnd.Tests.Screens;
 public sealed class UndoScreenTests(ShopInBrowser shop)
 {
     [Fact]
+    public async Task A_topic_reminds_of_a_limit_that_a_restore_has_lifted_until_it_is_set()
+    {
+        // The spelling that a restore leaves.
+        await shop.Site.Cluster.CreateTopicAsync("restored", 1, ("retention.ms", "-01"));
+        var tab = await shop.OpenAsync("topic?topic=restored");
+        await tab.SeeAsync("barnabas topics set restored retention.ms=default");
+        await tab.InspectAsync("lifted");
+
+        await shop.Site.CallAsync("PUT topic/config?topic=restored", new Dictionary<string, string> { ["retention.ms"] = "-1" });
+        await tab.MissAsync("A restore has lifted");
+        await tab.SeeAsync("Keeps its records forever");
+    }
+
+    [Fact]
     public async Task With_a_backup_the_dialogs_say_how_to_undo_a_deletion()
     {
         using var store = new TemporaryDirectory();

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Producing;
+using Barnabas.Protocol.Copying;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Restoring;
@@ -178,7 +179,7 @@ public sealed class TopicRestoreTests
         (await RestoreAsync(site)).Succeeded();
         Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
         var restored = site.Kafka.Broker.Image.Configurations.OfTopic("orders");
-        Assert.Equal(("true", "-1"), (restored["remote.log.copy.disable"], restored["retention.bytes"]));
+        Assert.Equal(("true", LiftedLimit.Value), (restored["remote.log.copy.disable"], restored["retention.bytes"]));
     }
 
     [Fact]

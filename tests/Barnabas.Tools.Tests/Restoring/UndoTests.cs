@@ -143,6 +143,7 @@ public sealed class UndoTests
 
         Assert.Contains("  barnabas topics set orders retention.ms=7200000", said);
         await UndoPageTests.AwaitRetentionAsync(site);
+        Assert.Contains("A restore has lifted retention.ms of", (await UndoPageTests.RunAsync(site, "topics describe orders")).Error);
         Assert.Equal([(0, "young"), (1, "old"), (2, "last")], await site.ReadAsync(Orders));
     }
 

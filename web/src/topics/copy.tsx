@@ -32,6 +32,21 @@ export const RestoreNotice = ({ topic }: { topic: string }) => (
     </div>
 );
 
+/** Says that a restore has lifted the topic's limits. The text leads to the command that sets them again. */
+export interface Reminder {
+    text: string;
+    command: string;
+}
+
+export const RetentionNotice = ({ text, command }: Reminder) => (
+    <div class="notice lines problem warn" role="status">
+        <p>{text}</p>
+        <p>
+            <code>{command}</code>
+        </p>
+    </div>
+);
+
 export function CopyNotice({ copy }: { copy: Copy | null }) {
     if (!copy) return null;
     const age =

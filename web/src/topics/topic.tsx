@@ -15,7 +15,7 @@ import { Produce } from "../records/produce";
 import { Records } from "../records/records";
 import { TopicSubjects } from "../subjects/subjects";
 import { Configuration } from "./configuration";
-import { CopyNotice, RestoreNotice, type Copy } from "./copy";
+import { CopyNotice, RestoreNotice, RetentionNotice, type Copy, type Reminder } from "./copy";
 import { Delete, Empty, unknownGroups } from "./removal";
 import { rate, records, sizeOf, type TopicSummary } from "./topics";
 
@@ -45,6 +45,7 @@ interface Description {
     retention: string | null;
     copy: Copy | null;
     isHeldByRestore: boolean;
+    retentionReminder: Reminder | null;
     /** These are true if the user's rights are unknown. */
     mayProduce: boolean;
     mayEmpty: boolean;
@@ -89,9 +90,10 @@ export function Topic() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ summary, cleanupPolicy, copy, isHeldByRestore, partitions, tiers, groups, transactions }) => (
+                {({ summary, cleanupPolicy, copy, isHeldByRestore, retentionReminder, partitions, tiers, groups, transactions }) => (
                     <>
                         {isHeldByRestore ? <RestoreNotice topic={topic} /> : <CopyNotice copy={copy} />}
+                        {retentionReminder && <RetentionNotice {...retentionReminder} />}
                         <Lines
                             tone="warn"
                             most={3}

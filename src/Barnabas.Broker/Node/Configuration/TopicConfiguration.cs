@@ -170,7 +170,11 @@ public sealed class TopicConfiguration
             definition.IsSensitive,
             IsReadOnly: false,
             definition.Type,
-            definition.Documentation,
+            IsLifted(definition) ? $"{LiftedLimit.Note} {definition.Documentation}" : definition.Documentation,
             synonyms);
     }
+
+    private bool IsLifted(ConfigDefinition definition) =>
+        (definition.Name == TopicConfigs.RetentionMs.Name || definition.Name == TopicConfigs.RetentionBytes.Name)
+        && Overrides.GetValueOrDefault(definition.Name) == LiftedLimit.Value;
 }

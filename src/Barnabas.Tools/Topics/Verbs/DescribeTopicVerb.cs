@@ -37,7 +37,7 @@ internal sealed class DescribeTopicVerb : Tool
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         TopicDescription topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
-        var describingSettings = KnownTopic.SettingsAsync(run, admin, topic.Name);
+        var describingSettings = KnownTopic.SettingsAsync(run, admin, topic.Name, RetentionReminder.Options);
         var samples = await KnownTopic.SampleAsync(run, admin, topic).ConfigureAwait(false);
         var partitions = new Listing("Partitions", "Partition", "Leader", "Replicas", "In Sync", "Start", "End", "Size") { Minor = ["Start"] };
         foreach (PartitionDescription partition in topic.Partitions)
@@ -60,6 +60,11 @@ internal sealed class DescribeTopicVerb : Tool
         if (settings.IsSuccess && run.Results.Form != OutputForm.Json && Retention.Of(settings.Value) is { } retention)
         {
             run.Report(topic.Name, $"{retention}");
+            if (RetentionReminder.Of(topic.Name, settings.Value) is { } reminder)
+            {
+                run.Context.Error.WriteLine(reminder.Text);
+                run.Context.Error.WriteLine($"  {reminder.Command}");
+            }
         }
 
         return 0;

@@ -1,0 +1,35 @@
+using Barnabas.Client.Administration.Configs;
+using Barnabas.Protocol.Copying;
+
+namespace Barnabas.Operations.Settings;
+
+/// <summary>Says that a topic keeps its records forever only because a restore has lifted its limits. Immutable.</summary>
+/// <param name="Text">Leads to the command.</param>
+/// <param name="Command">Ends the reminder.</param>
+internal sealed record RetentionReminder(string Text, string Command)
+{
+    /// <summary>The settings must be described with these options.</summary>
+    public static DescribeConfigsOptions Options { get; } = new() { IncludeDocumentation = true };
+
+    /// <summary>Whether a topic with this retention can have a reminder. Any limit that is set ends the reminder.</summary>
+    public static bool MayApplyTo(Retention? retention) => retention is { MaxAgeMs: long.MaxValue, MaxBytes: long.MaxValue };
+
+    public static bool IsLifted(ConfigEntry? limit) => limit?.Documentation?.StartsWith(LiftedLimit.Note, StringComparison.Ordinal) == true;
+
+    public static RetentionReminder? Of(string topic, ConfigDescription settings)
+    {
+        string[] lifted = Array.FindAll([Retention.Time, Retention.Size], key => IsLifted(settings.Find(key)));
+        bool deletes = settings.Find(Retention.Policy)?.Value?.Contains("delete", StringComparison.Ordinal) == true;
+        if (lifted is [] || !deletes || !MayApplyTo(Retention.Of(settings)))
+        {
+            return null;
+        }
+
+        string example = lifted[0] == Retention.Time ? "30d" : "10GiB";
+        return new RetentionReminder(
+            $"A restore has lifted {string.Join(" and ", lifted)} of {topic}, so no record expires. Set the retention again once the "
+                + "groups have read the restored records. The brokers' default may differ from the topic's earlier limit. "
+                + $"Instead of default, you can write a limit such as {example}, or forever:",
+            $"barnabas topics set {topic} {string.Join(' ', lifted.Select(static key => $"{key}=default"))}");
+    }
+}
