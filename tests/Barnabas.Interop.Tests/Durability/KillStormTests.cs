@@ -2,7 +2,10 @@ using Barnabas.Interop.Tests.Brokers;
 
 namespace Barnabas.Interop.Tests.Durability;
 
-/// <summary>kill -9 again and again under an idempotent producer with acks=all: 3 times, or 20 with <c>./test.sh --storm</c>.</summary>
+/// <summary>
+/// kill -9 again and again under an idempotent producer with acks=all: 3 times, or 20 with <c>./test.sh --storm</c>.
+/// The broker has the runtime settings that we ship.
+/// </summary>
 public sealed class KillStormTests
 {
     private const int Partitions = 4;
@@ -15,7 +18,11 @@ public sealed class KillStormTests
     [InlineData("log.segment.bytes", "1048576")]
     public async Task Nothing_acknowledged_is_lost_duplicated_or_reordered(string key, string value)
     {
-        await using var broker = await BrokerProcess.StartAsync(BrokerTarget.Kind, (key, value), ("num.partitions", $"{Partitions}"));
+        await using var broker = new BrokerProcess(BrokerTarget.Kind, null, (key, value), ("num.partitions", $"{Partitions}"))
+        {
+            Command = ShippedRuntime.Command(),
+        };
+        await broker.StartAsync();
         await TopicAdmin.CreateAsync(broker.Port, "storm", Partitions);
         using var producer = new StormProducer(broker.Bootstrap, "storm", Partitions);
         var random = new Random(Seed);
@@ -31,5 +38,9 @@ public sealed class KillStormTests
         await producer.FinishAsync();
 
         await StormRecords.VerifyAsync(broker.Bootstrap, "storm", Partitions, producer.Delivered);
+        if (broker.Kind == BrokerKind.Barnabas)
+        {
+            ShippedRuntime.AssertInEffect(broker);
+        }
     }
 }
