@@ -6,7 +6,7 @@ namespace Barnabas.Tests.Processes;
 
 /// <summary>
 /// An earlier release, taken from the repository's history. A clone that lacks its commit skips the test, and only the storm tests
-/// the releases before the last two. Thread-safe.
+/// the releases before the last. Thread-safe.
 /// </summary>
 public sealed class Release(string version)
 {
@@ -27,12 +27,17 @@ public sealed class Release(string version)
 
     public static Release Last { get; } = new(Versions[^1]);
 
+    /// <summary>Shows what a repair of the last release must restore, so using it does not need the storm.</summary>
+    public static Release BeforeLast { get; } = new(Versions[^2]) { NeedsStorm = false };
+
     /// <summary>Where builds of releases are kept. It lies outside the clone, so that a fresh clone need not repeat them.</summary>
     public static string Cache { get; } = Path.Combine(
         Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } chosen
             ? chosen
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache"),
         "barnabas-tests");
+
+    private bool NeedsStorm { get; init; } = version != Versions[^1];
 
     /// <summary>Gives a finished build its name. The name comes last, so that an interrupted build does not count.</summary>
     public static void Keep(string partial, string output)
@@ -67,7 +72,7 @@ public sealed class Release(string version)
     }
 
     /// <summary>Each release costs a build and a run of its programs, so their number in a shorter run must not grow.</summary>
-    public void RequireTier() => Storm.Require(when: !Versions.TakeLast(2).Contains(version));
+    public void RequireTier() => Storm.Require(when: NeedsStorm);
 
     private async Task<string> BuildOnceAsync()
     {

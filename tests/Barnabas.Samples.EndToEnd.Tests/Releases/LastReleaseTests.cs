@@ -33,7 +33,7 @@ public sealed class LastReleaseTests
     [Fact]
     public async Task Results_are_those_of_the_last_release_or_are_repaired_or_come_with_a_warning()
     {
-        string older = await new Release(Release.Versions[^2]).BuildAsync();
+        string older = await Release.BeforeLast.BuildAsync();
         string last = await Release.Last.BuildAsync();
         var runs = await Task.WhenAll(
             ReleaseRun.OfAsync(Path.Combine(older, "barnabas"), older),
