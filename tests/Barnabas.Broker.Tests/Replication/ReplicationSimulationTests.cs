@@ -11,6 +11,20 @@ public sealed class ReplicationSimulationTests
 
     private const Situations Takeovers = Situations.IdleLeaders | Situations.ReplacedProcesses | Situations.Compaction;
 
+    /// <summary>Seed 1 notices the other mistakes.</summary>
+    private static readonly Dictionary<Mistake, int> KnownSeeds = new()
+    {
+        [Mistake.BorrowBrokerEpoch] = 2,
+        [Mistake.CommitBeforeFlush] = 3,
+        [Mistake.ElectAnyReplica] = 12,
+        [Mistake.ExpireWithoutReplicas] = 2,
+        [Mistake.ForgetSickness] = 25,
+        [Mistake.ForgetToTruncate] = 6,
+        [Mistake.JoinBelowHighWatermark] = 2,
+        [Mistake.MoveEpochStart] = 4,
+        [Mistake.TrustStaleEpoch] = 7,
+    };
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -79,8 +93,8 @@ public sealed class ReplicationSimulationTests
             Mistake.ForgetSickness => Situations.SickBrokers,
             _ => null,
         };
-        var failures = Enumerable.Range(1, SeedsToNotice).Select(seed => InvariantWatch.Tolerate(
-            () => SimulatedCluster.Run(seed, mistake, hasMoves: mistake == Mistake.TrustNewReplicas, situations: situations).Failure));
+        string? FailureOf(int seed) => InvariantWatch.Tolerate(
+            () => SimulatedCluster.Run(seed, mistake, hasMoves: mistake == Mistake.TrustNewReplicas, situations: situations).Failure);
 
         // These rarely cost a record within one run, so they must be noticed by the check that sees the damage itself.
         string finding = mistake switch
@@ -95,7 +109,10 @@ public sealed class ReplicationSimulationTests
             Mistake.CommitBeforeFlush => "before its own flush",
             _ => "FAILED",
         };
-        Assert.Contains(failures, failure => failure?.Contains(finding, StringComparison.Ordinal) == true);
+        SeedSearch.Find(
+            KnownSeeds.GetValueOrDefault(mistake, 1),
+            SeedsToNotice,
+            seed => FailureOf(seed)?.Contains(finding, StringComparison.Ordinal) == true);
     }
 
     public static TheoryData<string> Mistakes() => [.. Enum.GetNames<Mistake>().Where(static name => name != nameof(Mistake.None))];

@@ -121,22 +121,26 @@ public sealed class SimulatedNodesTests
     public void A_lost_topic_is_noticed()
     {
         Tier.RequireAll();
-        Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks).Failure is not null);
+        SeedSearch.Find(knownSeed: 1, SeedsToNotice, static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks).Failure is not null);
     }
 
     [Fact]
     public void A_loss_is_noticed_in_zookeeper_mode_too()
     {
         Tier.RequireAll();
-        Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks, home: MetadataHome.ZooKeeper).Failure is not null);
+        SeedSearch.Find(
+            knownSeed: 1,
+            SeedsToNotice,
+            static seed => SimulatedCluster.Run(seed, NodeMistake.ForgetfulDisks, home: MetadataHome.ZooKeeper).Failure is not null);
     }
 
     [Fact]
     public void A_cancelled_move_that_stops_a_broker_is_noticed()
     {
         Tier.RequireAll();
-        Assert.Contains(
-            Enumerable.Range(1, SeedsToHitRace),
+        SeedSearch.Find(
+            knownSeed: 2,
+            SeedsToHitRace,
             static seed => SimulatedCluster.Run(seed, NodeMistake.AssumesReplicaStays).Failure?.Contains("has no replica of this partition", StringComparison.Ordinal) == true);
     }
 
@@ -144,8 +148,9 @@ public sealed class SimulatedNodesTests
     public void A_stale_answer_of_the_schema_registry_is_noticed()
     {
         Tier.RequireAll();
-        Assert.Contains(
-            Enumerable.Range(1, SeedsToNotice),
+        SeedSearch.Find(
+            knownSeed: 1,
+            SeedsToNotice,
             static seed => SimulatedCluster.Run(seed, NodeMistake.HastyRegistryLeader).Failure?.Contains("is stale", StringComparison.Ordinal) == true);
     }
 

@@ -25,21 +25,22 @@ public sealed class SimulatedQueuesTests
     }
 
     [Theory]
-    [InlineData(nameof(QueueMistake.ReleasesOnRenew), nameof(QueueAnomaly.TwoHolders))]
-    [InlineData(nameof(QueueMistake.ForgetsBatches), nameof(QueueAnomaly.Returned))]
-    [InlineData(nameof(QueueMistake.SkipsHoles), nameof(QueueAnomaly.Skipped))]
-    [InlineData(nameof(QueueMistake.CountsTwice), nameof(QueueAnomaly.WrongCount))]
-    [InlineData(nameof(QueueMistake.IgnoresAcquireMode), nameof(QueueAnomaly.TooManyRecords))]
-    [InlineData(nameof(QueueMistake.IgnoresIsolation), nameof(QueueAnomaly.AbortedDelivery))]
-    [InlineData(nameof(QueueMistake.DropsDeadLetters), nameof(QueueAnomaly.MissingDeadLetter))]
-    [InlineData(nameof(QueueMistake.RejectsOnRelease), nameof(QueueAnomaly.WrongDeadLetter))]
-    [InlineData(nameof(QueueMistake.ForgetsProgress), nameof(QueueAnomaly.StuckLag))]
-    [InlineData(nameof(QueueMistake.DropsSilently), nameof(QueueAnomaly.SilentDrop))]
-    public void A_mistake_is_noticed(string mistake, string anomaly)
+    [InlineData(nameof(QueueMistake.ReleasesOnRenew), nameof(QueueAnomaly.TwoHolders), 1)]
+    [InlineData(nameof(QueueMistake.ForgetsBatches), nameof(QueueAnomaly.Returned), 1)]
+    [InlineData(nameof(QueueMistake.SkipsHoles), nameof(QueueAnomaly.Skipped), 1)]
+    [InlineData(nameof(QueueMistake.CountsTwice), nameof(QueueAnomaly.WrongCount), 1)]
+    [InlineData(nameof(QueueMistake.IgnoresAcquireMode), nameof(QueueAnomaly.TooManyRecords), 1)]
+    [InlineData(nameof(QueueMistake.IgnoresIsolation), nameof(QueueAnomaly.AbortedDelivery), 1)]
+    [InlineData(nameof(QueueMistake.DropsDeadLetters), nameof(QueueAnomaly.MissingDeadLetter), 1)]
+    [InlineData(nameof(QueueMistake.RejectsOnRelease), nameof(QueueAnomaly.WrongDeadLetter), 1)]
+    [InlineData(nameof(QueueMistake.ForgetsProgress), nameof(QueueAnomaly.StuckLag), 1)]
+    [InlineData(nameof(QueueMistake.DropsSilently), nameof(QueueAnomaly.SilentDrop), 1)]
+    public void A_mistake_is_noticed(string mistake, string anomaly, int knownSeed)
     {
         Tier.RequireAll();
-        Assert.Contains(
-            Enumerable.Range(1, mistake == nameof(QueueMistake.SkipsHoles) ? SeedsToNoticeHoles : SeedsToNotice),
+        SeedSearch.Find(
+            knownSeed,
+            mistake == nameof(QueueMistake.SkipsHoles) ? SeedsToNoticeHoles : SeedsToNotice,
             seed => QueueRun.Run(seed, Enum.Parse<QueueMistake>(mistake)).Failure?.Contains($"{anomaly}:", StringComparison.Ordinal) == true);
     }
 }

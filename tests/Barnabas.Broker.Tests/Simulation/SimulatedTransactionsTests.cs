@@ -36,23 +36,25 @@ public sealed class SimulatedTransactionsTests
     public void A_power_failure_without_flushes_is_noticed()
     {
         Tier.RequireAll();
-        Assert.Contains(Enumerable.Range(1, SeedsToNotice), static seed => TransactionRun.Run(seed, Mistake.SkipsFlushes).Failure is not null);
+        SeedSearch.Find(knownSeed: 1, SeedsToNotice, static seed => TransactionRun.Run(seed, Mistake.SkipsFlushes).Failure is not null);
     }
 
     [Theory]
-    [InlineData(nameof(Mistake.ForgetsAborted), nameof(Anomaly.AbortedRead))]
-    [InlineData(nameof(Mistake.FlipsMarkers), nameof(Anomaly.TornTransaction))]
-    [InlineData(nameof(Mistake.AbortsCommits), nameof(Anomaly.LostCommit))]
-    [InlineData(nameof(Mistake.RepeatsMarkers), nameof(Anomaly.DoubledMarker))]
-    [InlineData(nameof(Mistake.DropsMarkers), nameof(Anomaly.StuckStableOffset))]
-    [InlineData(nameof(Mistake.SkipsVerification), nameof(Anomaly.StuckStableOffset))]
-    [InlineData(nameof(Mistake.IgnoresEpochOfEnd), nameof(Anomaly.LateEnd))]
-    [InlineData(nameof(Mistake.IgnoresRequireStable), nameof(Anomaly.StaleOffset))]
-    [InlineData(nameof(Mistake.IgnoresEpochOfMember), nameof(Anomaly.OverwrittenOffset))]
-    public void A_mistake_is_noticed(string mistake, string anomaly)
+    [InlineData(nameof(Mistake.ForgetsAborted), nameof(Anomaly.AbortedRead), 1)]
+    [InlineData(nameof(Mistake.FlipsMarkers), nameof(Anomaly.TornTransaction), 1)]
+    [InlineData(nameof(Mistake.AbortsCommits), nameof(Anomaly.LostCommit), 1)]
+    [InlineData(nameof(Mistake.RepeatsMarkers), nameof(Anomaly.DoubledMarker), 2)]
+    [InlineData(nameof(Mistake.DropsMarkers), nameof(Anomaly.StuckStableOffset), 1)]
+    [InlineData(nameof(Mistake.SkipsVerification), nameof(Anomaly.StuckStableOffset), 2)]
+    [InlineData(nameof(Mistake.IgnoresEpochOfEnd), nameof(Anomaly.LateEnd), 1)]
+    [InlineData(nameof(Mistake.IgnoresRequireStable), nameof(Anomaly.StaleOffset), 2)]
+    [InlineData(nameof(Mistake.IgnoresEpochOfMember), nameof(Anomaly.OverwrittenOffset), 1)]
+    public void A_mistake_is_noticed(string mistake, string anomaly, int knownSeed)
     {
         Tier.RequireAll();
-        Assert.Contains(
-            Enumerable.Range(1, SeedsToNotice), seed => TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake)).Failure?.Contains($"{anomaly}:", StringComparison.Ordinal) == true);
+        SeedSearch.Find(
+            knownSeed,
+            SeedsToNotice,
+            seed => TransactionRun.Run(seed, Enum.Parse<Mistake>(mistake)).Failure?.Contains($"{anomaly}:", StringComparison.Ordinal) == true);
     }
 }

@@ -12,6 +12,19 @@ public sealed class SimulationTests
     /// <summary>Only about one seed in fifteen has a second history, or delivers an old epoch's request while a node has no leader.</summary>
     private const int SeedsToNoticeRareMistake = 100;
 
+    /// <summary>Seed 1 notices the other mistakes.</summary>
+    private static readonly Dictionary<string, int> KnownSeeds = new()
+    {
+        [nameof(Sabotage.AddVoterAtOnce)] = 2,
+        [nameof(Sabotage.ChangeVotersTwice)] = 2,
+        [nameof(Sabotage.CountVotersWhenCommitted)] = 2,
+        [nameof(Sabotage.ForgetToTruncate)] = 2,
+        [nameof(Sabotage.IgnoreLogOfCandidate)] = 2,
+        [nameof(Sabotage.RecoverInTheNextEpoch)] = 5,
+        [nameof(Sabotage.SkipEpochCheck)] = 41,
+        [nameof(Sabotage.TrustAnyHistory)] = 7,
+    };
+
     [Fact]
     public void A_quorum_loses_nothing_and_recovers() =>
         Assert.Empty(Enumerable.Range(1, Tier.Choose(10, 150, 300)).AsParallel().Select(seed => Cluster.Run(seed)).Where(outcome => outcome.Failure is not null));
@@ -35,8 +48,9 @@ public sealed class SimulationTests
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public void A_mistake_is_noticed(string mistake) => Assert.Contains(
-        Enumerable.Range(1, mistake is nameof(Sabotage.TrustAnyHistory) or nameof(Sabotage.SkipEpochCheck) ? SeedsToNoticeRareMistake : SeedsToNotice),
+    public void A_mistake_is_noticed(string mistake) => SeedSearch.Find(
+        KnownSeeds.GetValueOrDefault(mistake, 1),
+        mistake is nameof(Sabotage.TrustAnyHistory) or nameof(Sabotage.SkipEpochCheck) ? SeedsToNoticeRareMistake : SeedsToNotice,
         seed => InvariantWatch.Tolerate(() => Cluster.Run(seed, Enum.Parse<Sabotage>(mistake))).Failure is not null);
 
     [Fact]

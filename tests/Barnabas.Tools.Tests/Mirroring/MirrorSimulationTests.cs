@@ -3,9 +3,8 @@ using Barnabas.Simulation.Mirrors;
 namespace Barnabas.Tools.Tests.Mirroring;
 
 [Slow]
-public sealed class MirrorSimulationTests(ITestOutputHelper output)
+public sealed class MirrorSimulationTests
 {
-    /// <summary>Tried first. If a change of the commands makes a seed miss its mistake, the test searches and prints another.</summary>
     private static readonly Dictionary<Mistake, int> KnownSeeds = new()
     {
         [Mistake.ForgottenDifferences] = 17,
@@ -38,11 +37,8 @@ public sealed class MirrorSimulationTests(ITestOutputHelper output)
     public void A_deliberate_mistake_is_found(string name)
     {
         var mistake = Enum.Parse<Mistake>(name);
-        var (seed, failure) = Enumerable.Range(1, 1000).Prepend(KnownSeeds.GetValueOrDefault(mistake, 1))
-            .Select(seed => (seed, Run(seed, mistake).Failure)).FirstOrDefault(static run => run.Failure is not null);
-        output.WriteLine($"[Mistake.{mistake}] = {seed}, {failure}");
-        Assert.NotNull(failure);
-        Assert.Null(Run(seed, Mistake.None).Failure);
+        int found = SeedSearch.Find(KnownSeeds.GetValueOrDefault(mistake, 1), 1000, seed => Run(seed, mistake).Failure is not null);
+        Assert.Null(Run(found, Mistake.None).Failure);
     }
 
     private static (long Calls, string? Failure) Run(int seed, Mistake mistake) => Scenario.Run(seed, mistake, TextWriter.Null);
