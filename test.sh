@@ -1,35 +1,53 @@
 #!/usr/bin/env bash
 # Builds and tests Barnabas. The last line is "N passed, N failed", and ", N skipped" if any were.
 #
-# Usage: ./test.sh [--sdk | --all | --storm] [--install] [part of a test project's name]...
+# Usage: ./test.sh [--sdk | --all | --storm | --storm=NAME,...] [--install] [part of a test project's name]...
 #
-#   (no flag)   the cheap tests of the broker, the client, the tools and the layers below them; with names, all tests of those projects
-#   --sdk       all tests that need only the .NET SDK
-#   --all       also analyzers and formatting, other clients, Apache Kafka, the browser, packages, and processes that are killed
-#   --storm     like --all, with the long runs: more seeds, more kills, every mix with Apache Kafka's nodes, Kubernetes, the image
-#   --install   installs the packages of Debian, conda-forge and npm that the run needs; without it, missing ones are only listed
+#   (no flag)     the cheap tests of the broker, the client, the tools and the layers below them; with names, all tests of those projects
+#   --sdk         all tests that need only the .NET SDK
+#   --all         also analyzers and formatting, other clients, Apache Kafka, the browser, packages, and processes that are killed
+#   --storm       like --all, with the long runs: more seeds, more kills, every mix with Apache Kafka's nodes, Kubernetes, the image
+#   --storm=NAME  one part of the storm, without analyzers and formatting. One more line follows, which says what was skipped and why.
+#                 Several parts, separated by commas, share one build and run in turn
+#   --install     installs the packages of Debian, conda-forge and npm that the run needs; without it, missing ones are only listed
 #
-# Examples: ./test.sh Storage Broker      ./test.sh --all Interop
+# Examples: ./test.sh Storage Broker      ./test.sh --all Interop      ./test.sh --storm=simulations,storage
 
 # Not "set -u": the bash of macOS takes an empty array for an unset one.
 set -o pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 exec </dev/null
 
-usage() { sed -n '2,/^$/s/^# \{0,1\}//p' test.sh; }
+source tests/runner/storm.sh
 
-tier=quick only_cheap=1 install= names=()
+usage() {
+    sed -n '2,/^$/s/^# \{0,1\}//p' test.sh
+    printf '\nThe parts of the storm:\n'
+    storm_parts | xargs -n 8 echo '   '
+}
+
+refuse() {
+    { echo "$*"; usage; } >&2
+    exit 2
+}
+
+tier=quick only_cheap=1 install= parts=() names=()
 for argument; do
     case $argument in
         --sdk) only_cheap= ;;
         --all) [ $tier = storm ] || tier=all ;;
         --storm) tier=storm ;;
+        --storm=*)
+            tier=storm
+            choose_parts "${argument#*=}"
+            ;;
         --install) install=1 ;;
         -h | --help) usage; exit 0 ;;
-        -*) { echo "Unknown flag $argument."; usage; } >&2; exit 2 ;;
+        -*) refuse "Unknown flag $argument." ;;
         *) names+=("$argument") ;;
     esac
 done
+if has_parts && [ ${#names[@]} -gt 0 ]; then refuse "Name either parts of the storm or projects."; fi
 if [[ $tier != quick || ${#names[@]} -gt 0 ]]; then only_cheap=; fi
 
 # No build process outlives this script, but for the compiler's server, which ends by itself, and at once on a build server.
@@ -56,6 +74,7 @@ finish() {
     printf '\n%d passed, %d failed' "$total_passed" "$total_failed"
     [ "$total_skipped" -gt 0 ] && printf ', %d skipped' "$total_skipped"
     printf '\n'
+    if has_parts && [ ${#projects[@]} -gt 0 ]; then show_skips_of_part; fi
     [ "$total_failed" -eq 0 ] && [ "$total_passed" -gt 0 ]
     exit
 }
@@ -65,6 +84,15 @@ give_up() {
     echo "$*"
     total_failed=$((total_failed + 1))
     finish
+}
+
+run_tests() {
+    run_projects
+    run_failures_again
+    show_slowest "$results"/*.Tests.xml
+    summarize_failures
+    # The first tier runs on any system, and skips what belongs to another system or to a higher tier.
+    if [[ $CI == true && $tier != quick ]]; then refuse_unlisted_skips; fi
 }
 
 source tests/runner/selection.sh
@@ -89,12 +117,12 @@ fi
 if [ $tier = storm ]; then export BARNABAS_STORM=1; fi
 
 build
+if has_parts; then
+    if starts_processes; then precompile; fi
+    run_parts
+    exit
+fi
 if [ $tier != quick ]; then check_sources; fi
-run_projects
-run_failures_again
-show_slowest "$results"/*.Tests.xml
-summarize_failures
-# The first tier runs on any system, and skips what belongs to another system or to a higher tier.
-if [[ $CI == true && $tier != quick ]]; then refuse_unlisted_skips; fi
+run_tests
 if [ -n "$only_cheap" ]; then show_left_out; fi
 finish

@@ -1,4 +1,4 @@
-# Runs the first tier on four platforms and the image on every push, --all on main, and --storm every night (CONTRIBUTING.md).
+# Runs the first tier on four platforms and the image on every push, --all on main, and the parts of the storm every night (CONTRIBUTING.md).
 name: Tests
 
 on:
@@ -28,8 +28,38 @@ concurrency:
   group: tests-${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}-${{ inputs.tier }}
   cancel-in-progress: ${{ github.ref != 'refs/heads/main' }}
 
+env:
+  TIER: >-
+    ${{ inputs.tier
+    || (github.event_name == 'schedule' && 'storm')
+    || (github.ref == 'refs/heads/main' && 'all')
+    || 'quick' }}
+
 jobs:
+  # The storm has a job for each of its parts. Any other tier has one job.
+  plan:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: |
+          source tests/runner/storm.sh
+          parts=$TIER
+          if [ "$TIER" = storm ]; then parts=$(storm_parts); fi
+          echo "parts=$(jq --raw-input --null-input --compact-output '[inputs]' <<<"$parts")" >>"$GITHUB_OUTPUT"
+
   test:
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.plan.outputs.parts) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     # test.sh installs Debian's packages. Some tests need root, to cut the network or to fill a disk.
@@ -37,11 +67,7 @@ jobs:
       image: debian:12
       options: --privileged --init --shm-size 6g
     env:
-      TIER: >-
-        ${{ inputs.tier
-        || (github.event_name == 'schedule' && 'storm')
-        || (github.ref == 'refs/heads/main' && 'all')
-        || 'quick' }}
+      PART: ${{ matrix.part }}
       KAFKA_VERSIONS: 4.4.0 4.3.0 3.9.2
       BARNABAS_REFERENCE: /opt/kafka
     defaults:
@@ -71,7 +97,8 @@ jobs:
         if: env.TIER != 'quick'
         with:
           path: ~/.cache/barnabas-tests
-          key: releases-${{ hashFiles('docs/reference/releases.md') }}
+          # A cache cannot be changed, and the parts build different releases.
+          key: releases-${{ matrix.part }}-${{ hashFiles('docs/reference/releases.md') }}
       - name: Download Apache Kafka
         if: env.TIER != 'quick' && steps.kafka.outputs.cache-hit != 'true'
         run: |
@@ -91,14 +118,14 @@ jobs:
           case $TIER in
             quick) ./test.sh --sdk ;;
             all) .ci/run ;;
-            storm) .ci/run --storm ;;
+            storm) .ci/run --storm="$PART" ;;
             native) apt-get install --yes gcc && tests/native.sh --install ;;
           esac
       # Also after a success, because the logs are the only record of a flaky test.
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
         with:
-          name: test-results
+          name: test-results-${{ matrix.part }}
           path: artifacts/test-results
 
   platform:

@@ -16,6 +16,8 @@ internal sealed class ScriptedRepository : IDisposable
             File.Copy(part, Path.Combine(_root, "tests", "runner", Path.GetFileName(part)));
         }
 
+        StormParts(Repository.Read("tests/storm-parts.txt"));
+
         // A package that no machine has.
         File.AppendAllText(Path.Combine(_root, "tests", "runner", "system-packages.sh"), "system_packages=(absent)\n");
         File.AppendAllText(Path.Combine(_root, "tests", "runner", "conda-packages.sh"), "conda_packages=(\"${conda_packages[@]/#/absent-}\")\n");
@@ -35,6 +37,8 @@ internal sealed class ScriptedRepository : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     public void AllowSkips(params string[] lines) => File.WriteAllLines(Path.Combine(_root, "tests", "allowed-skips.txt"), ["# A comment", "", .. lines]);
+
+    public void StormParts(string table) => File.WriteAllText(Path.Combine(_root, "tests", "storm-parts.txt"), table);
 
     /// <summary>Adds a test project of the first tier.</summary>
     public void Project(string name, params string[] runs)

@@ -28,12 +28,12 @@ selected_solution() {
 build() {
     local target=$solution flags=()
     # Projects outside a solution would otherwise lose its configuration.
-    if [[ ${#names[@]} -gt 0 || -n $only_cheap ]]; then target=$(selected_solution) flags+=(-p:ShouldUnsetParentConfigurationAndPlatform=false); fi
+    if [[ ${#names[@]} -gt 0 || -n $only_cheap ]] || has_parts; then target=$(selected_solution) flags+=(-p:ShouldUnsetParentConfigurationAndPlatform=false); fi
     if [ $tier = quick ]; then
         # The higher tiers check what these flags skip. With the commit in its version, every project would be compiled again after every commit.
         flags+=(-p:GenerateDocumentationFile=false -p:EnableNETAnalyzers=false -p:EnforceCodeStyleInBuild=false -p:Features=run-nullable-analysis=never)
         flags+=(-p:EnableSourceControlManagerQueries=false -p:EnableSourceLink=false -p:EmbedUntrackedSources=false)
-    else
+    elif ! has_parts; then
         flags+=(-p:Analyze=true)
     fi
     note "building $([ $target = $solution ] && echo $solution || echo "${projects[*]}")"
@@ -43,12 +43,14 @@ build() {
     check build dotnet build $target --no-restore --configuration "$configuration" --verbosity quiet -p:Optimize=true "${flags[@]}" || finish
 }
 
+precompile() {
+    within 600 tests/runner/precompile.sh "$flavour" >"$results/precompile.log" 2>&1 ||
+        note "not compiled ahead of time, so the tests take longer: see $results/precompile.log"
+}
+
 check_sources() {
     # Pays off only for a whole run. Beside the checks, which use one core.
-    if [ ${#names[@]} -eq 0 ]; then
-        within 600 tests/runner/precompile.sh "$flavour" >"$results/precompile.log" 2>&1 ||
-            note "not compiled ahead of time, so the tests take longer: see $results/precompile.log" &
-    fi
+    if [ ${#names[@]} -eq 0 ]; then precompile & fi
     # The build has checked the style; loading the solution once more for the rest would take two minutes.
     check format dotnet format whitespace --folder . --include benchmarks/ samples/ src/ tests/ tools/ --verify-no-changes
     wait

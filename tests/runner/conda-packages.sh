@@ -8,6 +8,7 @@ provide_conda_packages() {
     local entry program package prefix missing=()
     for entry in "${conda_packages[@]}"; do
         program=${entry%%:*} package=${entry#*:}
+        is_needed "${package%=*}" || continue
         prefix=$PWD/artifacts/conda/${package%=*}
         if command -v "$program" >/dev/null || [ -x "$prefix/bin/$program" ]; then continue; fi
         if [ -n "$install" ] && command -v micromamba >/dev/null; then

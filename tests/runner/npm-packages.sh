@@ -8,6 +8,7 @@ provide_npm_packages() {
 
 provide_npm_package() {
     local source=tests/runner/$1 prefix=$PWD/artifacts/npm/$1
+    is_needed "$1" || return 0
     if cmp -s "$source/package-lock.json" "$prefix/installed.json"; then return; fi
     if [ -n "$install" ] && [ -f "$source/package-lock.json" ] && command -v npm >/dev/null; then
         note "installing $1"

@@ -60,10 +60,14 @@ record() {
 
 # work PROJECT...: runs each that no other worker has taken, and prints its name when it has ended.
 work() {
-    local project
+    local project word filter
     for project; do
         (set -o noclobber; : >"$results/$project.log") 2>/dev/null || continue
-        run_project "$project" "$results/$project.log" "$limit" ${only_cheap:+-trait- cost=slow}
+        filter=(${only_cheap:+-trait- cost=slow})
+        if has_parts; then
+            while read -r word; do filter+=("$word"); done < <(part_filter "${parts[0]}" "$project")
+        fi
+        run_project "$project" "$results/$project.log" "$limit" "${filter[@]}"
         echo "$project"
         # Interop fills the cores. Later projects leave gaps, which a further worker fills with the light ones.
         if [[ $tier == all && $project == *Interop.* ]]; then work $(selected_of_first_tier) & fi

@@ -31,6 +31,7 @@ select_projects() {
     if [ $tier = quick ]; then solution=Barnabas.slnx; else solution=tests/All.slnx; fi
     projects=($(projects_of $solution | grep -F "${patterns[@]:-Tests}"))
     if [ -n "$only_cheap" ]; then projects=($(projects_of $solution | grep -vE "$costly_projects")); fi
+    if has_parts; then projects=($(projects_of_parts)); fi
 }
 
 show_left_out() {

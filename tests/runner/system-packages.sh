@@ -40,7 +40,9 @@ is_there() {
 
 missing_packages() {
     local package
-    for package in "${system_packages[@]}"; do is_there "$package" || echo "$package"; done
+    for package in "${system_packages[@]}"; do
+        if is_needed "$package" && ! is_there "$package"; then echo "$package"; fi
+    done
 }
 
 install_packages() {
