@@ -13,14 +13,14 @@ public sealed class MirrorSimulationTests
         [Mistake.NoReplicas] = 17,
         [Mistake.NoTrials] = 3,
         [Mistake.SameConnection] = 18,
-        [Mistake.NoLeaderEpoch] = 341,
+        [Mistake.NoLeaderEpoch] = 127,
         [Mistake.SameIds] = 13,
         [Mistake.NoAbortedList] = 1,
         [Mistake.EndsBeforeGroups] = 14,
         [Mistake.NoExpectedEnd] = 1,
         [Mistake.ForgottenHolds] = 66,
-        [Mistake.EternalTombstones] = 188,
-        [Mistake.NoSync] = 6,
+        [Mistake.EternalTombstones] = 518,
+        [Mistake.NoSync] = 5,
     };
 
     public static TheoryData<string> Mistakes() => [.. Enum.GetNames<Mistake>().Except([nameof(Mistake.None)])];
