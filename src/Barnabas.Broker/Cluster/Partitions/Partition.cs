@@ -284,7 +284,7 @@ public sealed partial class Partition
     /// <summary>Updates a follower's state from its fetch. Returns false if the sender is not a follower, or its broker epoch is stale.</summary>
     internal bool OnFollowerFetch(FollowerFetch fetch, long logEnd) => _leadership.OnFetch(fetch, logEnd);
 
-    /// <inheritdoc cref="Leadership.IsFollowedBy"/>
+    /// <inheritdoc cref="FollowerFacts.Include"/>
     internal bool IsFollowedBy(int brokerId, long brokerEpoch) => _leadership.Followers.Include(brokerId, brokerEpoch);
 
     /// <summary>Returns the broker from which a consumer in a rack should read an offset, or null for this broker.</summary>
@@ -299,7 +299,7 @@ public sealed partial class Partition
     /// <summary>Whether a follower currently gets no records because the throttle is exceeded. In-sync replicas are never throttled.</summary>
     internal bool HoldsUp(int brokerId) => _context.Throttle.DelayMs() > 0 && !_leadership.Followers.IsExemptFromThrottle(brokerId);
 
-    /// <inheritdoc cref="Leadership.IsInSync"/>
+    /// <inheritdoc cref="FollowerFacts.IsInSync"/>
     internal bool IsInSync(int brokerId) => _leadership.Followers.IsInSync(brokerId);
 
     /// <summary>Removes followers from the ISR that have been behind for too long. Called by the <see cref="FollowerChecks"/>.</summary>
