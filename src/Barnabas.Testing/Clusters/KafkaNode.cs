@@ -127,6 +127,7 @@ public sealed class KafkaNode
             HostMemory = _memory,
             ObjectStore = _options.ObjectStore,
             Decorate = _tap.Decorate,
+            DecoratorsAllowReuse = true,
             ClusterId = ClusterId,
             BootstrapRefusal = BootstrapRefusal,
         };
