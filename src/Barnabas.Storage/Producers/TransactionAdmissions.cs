@@ -20,7 +20,11 @@ internal sealed class TransactionAdmissions(ProducerCounts counts)
     /// <summary>When each unverified transaction was last asked for.</summary>
     public IEnumerable<long> IdleTimes => Unverified.Select(static admission => admission.AskedAt);
 
-    private IEnumerable<Admission> All => _applicants.Values.SelectMany(static epochs => epochs.Values);
+    /// <summary>
+    /// Avoids <c>_applicants.Values</c>, which stores a new object in the dictionary. One check of thousands of idle logs would make
+    /// the next collections long.
+    /// </summary>
+    private IEnumerable<Admission> All => _applicants.Count == 0 ? [] : _applicants.SelectMany(static epochs => epochs.Value.Values);
 
     private IEnumerable<Admission> Unverified => All.Where(static admission => !admission.HasConsent);
 

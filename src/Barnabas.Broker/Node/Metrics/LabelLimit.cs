@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using System.Text;
@@ -12,6 +13,10 @@ internal sealed class LabelLimit
     public const int MaxLength = 256;
 
     private const int HashBytes = 8;
+
+    /// <summary>A search for a range would box its bounds for every label, until the runtime has optimized it.</summary>
+    private static readonly SearchValues<char> Printable =
+        SearchValues.Create([.. Enumerable.Range(' ', '~' - ' ' + 1).Select(static code => (char)code)]);
 
     /// <summary>By reference, because the series of a group share its name, and hashing it for each would be slow.</summary>
     private readonly Dictionary<string, string> _shortened = new(ReferenceEqualityComparer.Instance);
@@ -32,7 +37,7 @@ internal sealed class LabelLimit
     }
 
     private static bool IsTooLong(string text) =>
-        text.Length > MaxLength || (text.AsSpan().ContainsAnyExceptInRange(' ', '~') && PrintableText.Line(text).Length > MaxLength);
+        text.Length > MaxLength || (text.AsSpan().ContainsAnyExcept(Printable) && PrintableText.Line(text).Length > MaxLength);
 
     /// <summary>A hash of the whole name keeps names with the same beginning apart.</summary>
     private string Shorten(string text)
