@@ -6,13 +6,26 @@ namespace Barnabas.Broker.Partitions;
 /// </summary>
 internal sealed class UncommittedRecords
 {
-    private readonly Queue<(long End, long Bytes)> _appended = new();
     private readonly PriorityQueue<ReplicationWait, long> _waits = new();
+
+    /// <summary>Outside the queue, because a new array in each of thousands of old partitions would make the next collections long.</summary>
+    private (long End, long Bytes)? _oldest;
+    private Queue<(long End, long Bytes)>? _later;
 
     /// <summary>The lowest offset that a producer waits for; null if none waits.</summary>
     public long? FirstAwaited => _waits.TryPeek(out _, out long offset) ? offset : null;
 
-    public void Add(long end, long bytes) => _appended.Enqueue((end, bytes));
+    public void Add(long end, long bytes)
+    {
+        if (_oldest is null)
+        {
+            _oldest = (end, bytes);
+        }
+        else
+        {
+            (_later ??= new()).Enqueue((end, bytes));
+        }
+    }
 
     public void Add(ReplicationWait wait) => _waits.Enqueue(wait, wait.Offset);
 
@@ -20,9 +33,10 @@ internal sealed class UncommittedRecords
     public long TakeBytes(long highWatermark)
     {
         long bytes = 0;
-        while (_appended.TryPeek(out var oldest) && oldest.End <= highWatermark)
+        while (_oldest is { } oldest && oldest.End <= highWatermark)
         {
-            bytes += _appended.Dequeue().Bytes;
+            bytes += oldest.Bytes;
+            _oldest = _later is { Count: > 0 } ? _later.Dequeue() : null;
         }
 
         return bytes;
@@ -44,7 +58,8 @@ internal sealed class UncommittedRecords
     /// <summary>Clears the sizes, and returns all waits, because this broker is no longer the leader.</summary>
     public List<ReplicationWait>? Clear()
     {
-        _appended.Clear();
+        _oldest = null;
+        _later?.Clear();
         return TakeWaits(long.MaxValue);
     }
 }
