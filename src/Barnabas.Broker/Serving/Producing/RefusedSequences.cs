@@ -30,7 +30,7 @@ internal sealed class RefusedSequences(MemoryBudget memory)
         ReadOnlySpan<byte> records = data.Records.IsNull ? default : data.Records.Memory.Span;
         return records.Length >= RecordBatchHeader.Size
             && new RecordBatchHeader(records) is { Magic: RecordBatchHeader.CurrentMagic, HasProducerId: true } header
-            ? new Batch(topic, data.Index, header.ProducerId, header.ProducerEpoch, header.BaseSequence)
+            ? new Batch(topic.Name, topic.TopicId, data.Index, header.ProducerId, header.ProducerEpoch, header.BaseSequence)
             : null;
     }
 
@@ -99,10 +99,11 @@ internal sealed class RefusedSequences(MemoryBudget memory)
         return bytes <= notes.Lease.Bytes || notes.Lease.TryResize(bytes);
     }
 
-    public readonly record struct Batch(ProduceRequest.TopicProduceData Topic, int Partition, long ProducerId, short Epoch, int Sequence)
+    /// <summary>Refers to no part of the request, which is reused while the batch waits for a disk.</summary>
+    public readonly record struct Batch(string Topic, Guid TopicId, int Partition, long ProducerId, short Epoch, int Sequence)
     {
         /// <summary>The topic is hashed, because one that does not exist may have a name of any length.</summary>
-        public (int Topic, int Partition, long ProducerId) Key => (HashCode.Combine(Topic.Name, Topic.TopicId), Partition, ProducerId);
+        public (int Topic, int Partition, long ProducerId) Key => (HashCode.Combine(Topic, TopicId), Partition, ProducerId);
     }
 
     private sealed class Notes
