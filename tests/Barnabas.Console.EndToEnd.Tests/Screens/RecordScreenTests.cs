@@ -68,14 +68,14 @@ public sealed class RecordScreenTests(ShopInBrowser shop)
     [Fact]
     public async Task A_compacted_topic_shows_the_latest_value_of_each_key_and_says_when_keys_are_missing()
     {
-        await shop.Site.Cluster.CreateTopicAsync("prices", 1, ("cleanup.policy", "compact"));
+        await shop.Site.Cluster.CreateTopicAsync("tariffs", 1, ("cleanup.policy", "compact"));
         await using var producer = shop.Site.Cluster.CreateProducer<string, string?>();
         await Task.WhenAll(Enumerable.Range(0, 500).Select(number =>
-            producer.SendAsync(new("prices", $"sku-{number % 250}", $$"""{"price":{{number}}}"""))));
-        await producer.SendAsync(new("prices", "sku-249", null));
-        await producer.SendAsync(new("prices", "sku-248", "<b>sold out</b>"));
+            producer.SendAsync(new("tariffs", $"sku-{number % 250}", $$"""{"price":{{number}}}"""))));
+        await producer.SendAsync(new("tariffs", "sku-249", null));
+        await producer.SendAsync(new("tariffs", "sku-248", "<b>sold out</b>"));
 
-        var tab = await shop.OpenAsync("topic?topic=prices");
+        var tab = await shop.OpenAsync("topic?topic=tariffs");
         await tab.PressAsync("Show each key's latest value");
         await tab.SeeAsync("200 keys");
         await tab.SeeAsync("This list is incomplete");
