@@ -1,6 +1,6 @@
 namespace Barnabas.Interop.Tests.Brokers;
 
-/// <summary>One broker of the target kind for the tests of a class; they keep out of each other's way by topics of their own.</summary>
+/// <summary>One broker of the target kind for many tests; they keep out of each other's way by topics of their own.</summary>
 public sealed class BrokerFixture : IAsyncLifetime
 {
     private static int _topics;

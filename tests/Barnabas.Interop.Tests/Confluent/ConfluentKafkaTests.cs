@@ -5,7 +5,8 @@ using Confluent.Kafka.Admin;
 namespace Barnabas.Interop.Tests.Confluent;
 
 /// <summary>Confluent.Kafka for .NET, whose librdkafka is years newer than Debian's and sends other bytes.</summary>
-public sealed class ConfluentKafkaTests(BrokerFixture fixture) : IClassFixture<BrokerFixture>, IDisposable
+[Collection<SharedBrokerCollection>]
+public sealed class ConfluentKafkaTests(BrokerFixture fixture) : IDisposable
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
 

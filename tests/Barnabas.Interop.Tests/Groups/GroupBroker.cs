@@ -2,7 +2,7 @@ using Barnabas.Interop.Tests.Brokers;
 
 namespace Barnabas.Interop.Tests.Groups;
 
-/// <summary>One broker for the groups of a class, with time-outs short enough to see members die.</summary>
+/// <summary>One broker for the groups of many tests, with time-outs short enough to see members die.</summary>
 public sealed class GroupBroker : IAsyncLifetime
 {
     private static int _names;

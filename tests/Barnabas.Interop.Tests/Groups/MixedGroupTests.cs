@@ -1,7 +1,8 @@
 namespace Barnabas.Interop.Tests.Groups;
 
 /// <summary>Members of different clients in one group.</summary>
-public sealed class MixedGroupTests(GroupBroker broker) : IClassFixture<GroupBroker>
+[Collection<GroupBrokerCollection>]
+public sealed class MixedGroupTests(GroupBroker broker)
 {
     [Fact]
     public async Task Classic_clients_share_a_group()

@@ -3,7 +3,8 @@ using Barnabas.Interop.Tests.Groups;
 namespace Barnabas.Interop.Tests.Java;
 
 /// <summary>Consumer groups of the Java client, with both protocols.</summary>
-public sealed class JavaGroupTests(GroupBroker broker) : IClassFixture<GroupBroker>
+[Collection<GroupBrokerCollection>]
+public sealed class JavaGroupTests(GroupBroker broker)
 {
     [Theory]
     [InlineData(ClientKind.JavaClassic)]

@@ -4,7 +4,8 @@ using Barnabas.Interop.Tests.Kcat;
 namespace Barnabas.Interop.Tests.Java;
 
 /// <summary>Apache Kafka's own command-line tools against the broker.</summary>
-public sealed class JavaToolsTests(BrokerFixture fixture, SharedTools tools) : IClassFixture<BrokerFixture>, IClassFixture<SharedTools>
+[Collection<SharedBrokerCollection>]
+public sealed class JavaToolsTests(BrokerFixture fixture, SharedTools tools) : IClassFixture<SharedTools>
 {
     [Fact]
     public async Task Topics_tool_creates_lists_describes_alters_and_deletes()

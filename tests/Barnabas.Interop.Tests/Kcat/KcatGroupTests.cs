@@ -3,7 +3,8 @@ using Barnabas.Interop.Tests.Groups;
 namespace Barnabas.Interop.Tests.Kcat;
 
 /// <summary>Consumer groups of kcat (librdkafka in C).</summary>
-public sealed class KcatGroupTests(GroupBroker broker) : IClassFixture<GroupBroker>
+[Collection<GroupBrokerCollection>]
+public sealed class KcatGroupTests(GroupBroker broker)
 {
     [Fact]
     public Task Members_share_partitions_as_they_come_leave_and_die() => Sharing.HoldsAsync(broker, ClientKind.Kcat);

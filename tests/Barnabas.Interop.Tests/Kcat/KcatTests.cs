@@ -4,7 +4,8 @@ using Barnabas.Interop.Tests.Brokers;
 namespace Barnabas.Interop.Tests.Kcat;
 
 /// <summary>kcat (librdkafka in C) against the broker.</summary>
-public sealed class KcatTests(BrokerFixture fixture) : IClassFixture<BrokerFixture>
+[Collection<SharedBrokerCollection>]
+public sealed class KcatTests(BrokerFixture fixture)
 {
     private const int Count = 500;
 

@@ -3,7 +3,8 @@ using Barnabas.Interop.Tests.Brokers;
 namespace Barnabas.Interop.Tests.Python;
 
 /// <summary>confluent-kafka for Python (librdkafka). The checks themselves are functions of the script.</summary>
-public sealed class ConfluentTests(BrokerFixture fixture) : IClassFixture<BrokerFixture>
+[Collection<SharedBrokerCollection>]
+public sealed class ConfluentTests(BrokerFixture fixture)
 {
     [Theory]
     [InlineData("idempotent")]

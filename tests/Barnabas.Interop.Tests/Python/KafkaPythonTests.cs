@@ -3,7 +3,8 @@ using Barnabas.Interop.Tests.Brokers;
 namespace Barnabas.Interop.Tests.Python;
 
 /// <summary>kafka-python (a client written in Python from the protocol up). The checks themselves are functions of the script.</summary>
-public sealed class KafkaPythonTests(BrokerFixture fixture) : IClassFixture<BrokerFixture>
+[Collection<SharedBrokerCollection>]
+public sealed class KafkaPythonTests(BrokerFixture fixture)
 {
     [Theory]
     [InlineData("acks_0")]

@@ -3,7 +3,8 @@ using Barnabas.Interop.Tests.Groups;
 namespace Barnabas.Interop.Tests.Python;
 
 /// <summary>Consumer groups of kafka-python, and of confluent-kafka with eager and cooperative rebalancing.</summary>
-public sealed class PythonGroupTests(GroupBroker broker) : IClassFixture<GroupBroker>
+[Collection<GroupBrokerCollection>]
+public sealed class PythonGroupTests(GroupBroker broker)
 {
     [Theory]
     [InlineData(ClientKind.KafkaPython)]
