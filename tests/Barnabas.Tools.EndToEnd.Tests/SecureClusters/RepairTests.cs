@@ -71,6 +71,10 @@ public sealed class RepairTests
         Assert.Equal(
             Enumerable.Range(shared, 540 - shared).Select(static offset => $"| offset: {offset}"),
             Regex.Matches(dump, @"\| offset: \d+").Select(static match => match.Value));
+
+        // Those records take a fifth of this small disk, so the status advises deleting them.
+        await site.UntilShownAsync("cluster status", "", $"strays-large(?s:.*){Regex.Escape(stray)}");
+        Directory.Delete(stray, recursive: true);
         await site.RequireWholeAsync(victim: 2);
 
         Task WriteClicksAsync(int count, string acks) => RepairSite.RunAsync(
