@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Barnabas.Tests.Processes;
 
 /// <summary>
-/// Data directories as Apache Kafka's storage tool formats them. The tool runs once for each version: the files of another node differ from the first one's by
-/// two ids only.
+/// Data directories as Apache Kafka's storage tool formats them. The tool runs once for each version and kind of node: the files of
+/// another such node differ from the first one's by two ids only.
 /// </summary>
 public static partial class ApacheFormat
 {
@@ -14,7 +14,9 @@ public static partial class ApacheFormat
     /// <param name="directory">Its only data directory.</param>
     public static async Task FormatAsync(string version, string configuration, int node, string directory)
     {
-        string model = await JavaCache.GetAsync($"formatted-{version}", async made =>
+        // From version 4.4 on, only a controller gets the feature levels of a new cluster.
+        string kind = File.ReadLines(configuration).Contains("process.roles=broker") ? "broker" : "controller";
+        string model = await JavaCache.GetAsync($"formatted-{version}-{kind}", async made =>
         {
             (await Tool.JavaAsync("storage", $"format -t {BrokerProcess.ClusterId} -c {configuration}", version: version)).Succeeded();
             TemporaryDirectory.Copy(directory, made);
