@@ -102,7 +102,6 @@ public sealed class OtherHistoryTests
         var broker = new BrokerProcess(BrokerKind.Barnabas, null, ("log.retention.check.interval.ms", "100"), ("log.initial.task.delay.ms", "0"));
         await using Cluster cluster = await Cluster.StartAsync(controller, broker);
         await NumberedRecords.CreateAsync(broker, "orders", "2", "--config", "retention.ms=1");
-        await NumberedRecords.CreateAsync(broker, "clicks", "2", "--config", "retention.ms=1");
         string older = Path.Combine(controller.Directory, "older");
         await controller.KillAsync();
         TemporaryDirectory.Copy(controller.DataDirectory, older);
@@ -120,21 +119,24 @@ public sealed class OtherHistoryTests
         Directory.Move(older, controller.DataDirectory);
         await controller.StartAsync();
 
+        // Retention runs ten times a second, so it has run several times while the tool and the consumer start.
+        string[] describe = ["--bootstrap-server", broker.Bootstrap, "--describe", "--topic", "orders"];
         for (int start = 0; start < 2; start++)
         {
+            int logged = broker.Log.Length;
             await broker.StartAsync();
-            await cluster.WriteAsync("clicks", 0, 1);
-            await UntilExpiredAsync("clicks");
+            await Poll.UntilAsync("the broker has paused its cleanup", Bound, () =>
+                broker.Log[logged..].Contains("Retention and compaction are paused on this node", StringComparison.Ordinal));
+            await Poll.UntilAsync("the broker has the older retention", Bound, async () =>
+                (await broker.ToolAsync("configs", describe)).Out.Contains("retention.ms=1 ", StringComparison.Ordinal));
             await cluster.AssertRecordsAsync("orders", 100);
             await broker.StopAsync();
         }
 
         await broker.StartAsync();
         Directory.Delete(Directory.GetDirectories(broker.DataDirectory, "__cluster_metadata-0.*-stray").Single(), recursive: true);
-        await UntilExpiredAsync("orders");
-
-        Task UntilExpiredAsync(string topic) => Poll.UntilAsync(
-            $"{topic} is empty", Bound, async () => await Tool.KcatAsync(cluster.Bootstrap, $"-C -t {topic} -e -q") is { ExitCode: 0, Lines: [] });
+        await Poll.UntilAsync("orders is empty", Bound, async () =>
+            await Tool.KcatAsync(cluster.Bootstrap, "-C -t orders -e -q") is { ExitCode: 0, Lines: [] });
     }
 
     /// <summary>Deletes the log by hand, because Apache Kafka applies retention only once a minute.</summary>
