@@ -142,7 +142,16 @@ public sealed class ThreadStressTests : IDisposable
         using var barrier = new Barrier(steps.Length);
         Thread[] threads = [.. steps.Select(step => new Thread(() => Repeat(step)) { IsBackground = true })];
         Array.ForEach(threads, static thread => thread.Start());
-        Assert.All(threads, static thread => Assert.True(thread.Join(TimeSpan.FromMinutes(10)), "The threads have deadlocked."));
+        Array.ForEach(threads, JoinWhileRoundsAdvance);
+
+        // On a busy machine, all rounds together take many minutes, because each call to the disk gives up the processor.
+        void JoinWhileRoundsAdvance(Thread thread)
+        {
+            for (long phase = barrier.CurrentPhaseNumber; !thread.Join(TimeSpan.FromMinutes(2)); phase = barrier.CurrentPhaseNumber)
+            {
+                Assert.True(barrier.CurrentPhaseNumber > phase, "The threads have deadlocked.");
+            }
+        }
 
         void Repeat(Action<int> step)
         {
