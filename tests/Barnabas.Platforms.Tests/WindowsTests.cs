@@ -9,11 +9,13 @@ public sealed class WindowsTests : PlatformTests, IClassFixture<Wine>
         // Wine 8 lacks the PBKDF2 of Windows that .NET calls, and cannot create the key of a certificate.
         "*.Scram_credentials_are_made_described_and_deleted",
         "*.Copy_needs_the_right_to_write_and_to_alter_the_settings",
+        "*.A_table_needs_only_the_right_to_read_and_fails_at_its_start_without_it",
 
         // These skip themselves on Windows. Under Wine 8, an exception that leaves MethodInfo.Invoke soon crashes the runtime.
         "*.SystemSyncTests.*",
         "*.Lock_and_the_record_lock_of_apache_kafka_exclude_each_other_even_in_one_process",
         "*.Lock_that_cannot_be_opened_takes_only_its_directory_offline",
+        "*.Start_deletes_the_link_of_a_deleted_log_but_not_its_target",
     ];
 
     private readonly Wine _wine;
