@@ -57,7 +57,8 @@ internal sealed class PeerLinks(string listenerName, BrokerLinkOptions options, 
             _isClosed = true;
         }
 
-        foreach (var link in _links.Values)
+        // Each process hashes a tuple differently, and a simulated run must be the same in every process.
+        foreach (var (_, link) in _links.OrderBy(static entry => entry.Key))
         {
             await link.DisposeAsync().ConfigureAwait(false);
         }
