@@ -73,7 +73,8 @@ public sealed class MirrorVerdictTests(TwoClusters clusters) : MirrorTestBase(cl
         await Old.CreateTopicAsync(Topic);
         await using (var producer = Old.CreateProducer<string?, string?>())
         {
-            await producer.SendAsync(RecordOf("old") with { Timestamp = 1000 });
+            // The record is due, but young enough to share a segment with the next one. So a retention check during the test deletes nothing.
+            await producer.SendAsync(RecordOf("old") with { Timestamp = TimeProvider.System.GetUtcNow().AddDays(-2).ToUnixTimeMilliseconds() });
         }
 
         await WriteAsync(Old, "recent");

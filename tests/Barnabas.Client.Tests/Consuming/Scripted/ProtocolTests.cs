@@ -104,8 +104,20 @@ public sealed class ProtocolTests : ScriptedConsumers
 
         Assert.InRange(Time.Elapsed.TotalSeconds, 60, 600);
         Cluster.Reset(ApiKey.ConsumerGroupHeartbeat);
+        // The member keeps trying, so a heartbeat that was refused before the reset may still fail a poll.
+        await PollUntilAssignedAsync();
         Write(Partition, "a");
         Assert.Equal(["a"], await ReadAsync(consumer, 1));
+
+        async Task PollUntilAssignedAsync()
+        {
+            for (int refusals = 0; consumer.Assignment.Count == 0; refusals++)
+            {
+                Assert.InRange(refusals, 0, 2);
+                Exception? failure = await Xunit.Record.ExceptionAsync(() => PollUntilAsync(consumer, () => consumer.Assignment.Count > 0));
+                Assert.True(failure is null or KafkaException { Code: ErrorCode.UnreleasedInstanceId }, failure?.ToString());
+            }
+        }
     }
 
     [Fact]
