@@ -49,17 +49,11 @@ public sealed class MirrorVerdictTests(TwoClusters clusters) : MirrorTestBase(cl
     public async Task An_override_stays_until_it_is_forgotten_and_is_refused_if_it_would_delete_records()
     {
         await Old.CreateTopicAsync(Topic);
-        await using (var producer = Old.CreateProducer<string?, string?>())
-        {
-            await producer.SendAsync(RecordOf("old") with { Timestamp = 1000 });
-        }
-
-        // A recent record in the same segment keeps the retention check from acting during the test.
-        await WriteAsync(Old, "recent");
+        await WriteOldAndRecentAsync();
         await CopyAsync();
-        await CopyAsync("--config retention.ms=7d");
+        await CopyAsync("--config retention.ms=1d");
         await CopyAsync();
-        await AssertRefusedAsync("keeps fewer records here (retention.ms=604800000) than in the source (no time limit)");
+        await AssertRefusedAsync("keeps fewer records here (retention.ms=86400000) than in the source (no time limit)");
         (await RunAsync($"finish {Both} --accept records:other")).Failed();
         (await RunAsync($"finish {Both} --accept records:{Topic}")).Succeeded();
 
@@ -71,13 +65,7 @@ public sealed class MirrorVerdictTests(TwoClusters clusters) : MirrorTestBase(cl
     public async Task A_standby_that_keeps_its_own_retention_after_a_drill_fails_the_status_once_records_are_due()
     {
         await Old.CreateTopicAsync(Topic);
-        await using (var producer = Old.CreateProducer<string?, string?>())
-        {
-            // The record is due, but young enough to share a segment with the next one. So a retention check during the test deletes nothing.
-            await producer.SendAsync(RecordOf("old") with { Timestamp = TimeProvider.System.GetUtcNow().AddDays(-2).ToUnixTimeMilliseconds() });
-        }
-
-        await WriteAsync(Old, "recent");
+        await WriteOldAndRecentAsync();
         await SetAsync(Old, Topic, "retention.ms", "86400000");
         await CopyAsync();
         (await RunAsync($"failover {To} --execute")).Succeeded();
@@ -271,5 +259,18 @@ public sealed class MirrorVerdictTests(TwoClusters clusters) : MirrorTestBase(cl
         }
 
         Assert.StartsWith("copying:", await SettingAsync(New, Topic, "barnabas.mirror"));
+    }
+
+    /// <summary>
+    /// The old record is two days old. That is less than segment.ms, so it shares a segment with the recent one, and no retention check deletes it.
+    /// </summary>
+    private async Task WriteOldAndRecentAsync()
+    {
+        await using (var producer = Old.CreateProducer<string?, string?>())
+        {
+            await producer.SendAsync(RecordOf("old") with { Timestamp = TimeProvider.System.GetUtcNow().AddDays(-2).ToUnixTimeMilliseconds() });
+        }
+
+        await WriteAsync(Old, "recent");
     }
 }
