@@ -2,10 +2,11 @@
 import math
 from typing import Iterator
 
-# A wait is clearly longer beyond both. librdkafka's search for a new coordinator alone moves a wait by two seconds
-# between runs of the same broker.
+# A wait is clearly longer beyond both. librdkafka's timers alone move a wait by a second.
 WAIT_FACTOR = 1.25
-WAIT_SLACK_SECONDS = {"librdkafka": 2.5, "ours": 1.5}
+WAIT_SLACK_SECONDS = 1.5
+# librdkafka's search for a new coordinator moves a wait by two seconds between runs of the same broker.
+WIDER_SLACK_SECONDS = {("librdkafka", "group"): 2.5, ("librdkafka", "transactions"): 2.5}
 
 # With acks=1, a leader loses what its followers had not fetched when the trouble began.
 UNFETCHED_SECONDS = 0.2
@@ -38,7 +39,7 @@ def _compare(cell: dict, other: dict, library: str, client: str) -> Iterator[str
         yield f"{ours['failed']} sends failed, against {theirs['failed']}"
     if ours["is_unfinished"] and not theirs["is_unfinished"]:
         yield f"a wait had not ended after {ours['longest_s']} s, against {theirs['longest_s']} s"
-    elif ours["longest_s"] > WAIT_FACTOR * usual_wait + WAIT_SLACK_SECONDS[library]:
+    elif ours["longest_s"] > WAIT_FACTOR * usual_wait + WIDER_SLACK_SECONDS.get((library, client), WAIT_SLACK_SECONDS):
         yield f"a wait of {ours['longest_s']} s, against {theirs['longest_s']} s"
 
 
