@@ -69,6 +69,7 @@ public sealed class OutdatedLogTests : TwoDisksBench
         Guid source = Site.PartitionOf(Topic).DirectoryOf(1);
         Site.Network.CutOff($"broker-{Starts}");
         await MoveAsync("/b", "/a");
+        await QuorumSite.UntilAsync(() => HasMoveNote("/a/orders-0"));
         await Node.KillAsync();
         if (hasOtherLed)
         {
@@ -93,7 +94,7 @@ public sealed class OutdatedLogTests : TwoDisksBench
         else
         {
             Assert.Equal(1, await ProduceAsync());
-            await QuorumSite.UntilAsync(() => !Disk.Files("/a/orders-0").Any(static name => name.Contains(".moved", StringComparison.Ordinal)));
+            await QuorumSite.UntilAsync(() => !HasMoveNote("/a/orders-0"));
         }
     }
 

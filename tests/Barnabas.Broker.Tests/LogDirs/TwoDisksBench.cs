@@ -60,9 +60,9 @@ public abstract class TwoDisksBench : IAsyncLifetime
     private protected void Copy(string from, string to)
     {
         Disk.EnsureDirectory(to);
-        foreach (string name in Disk.Files(from))
+        foreach ((string name, byte[] bytes) in LiveFiles.Read(Disk, from))
         {
-            Disk.ReplaceFile($"{to}/{name}", Disk.ReadFile($"{from}/{name}"));
+            Disk.ReplaceFile($"{to}/{name}", bytes);
         }
     }
 
@@ -90,11 +90,15 @@ public abstract class TwoDisksBench : IAsyncLifetime
         await QuorumSite.UntilAsync(() => Disk.DirectoryExists($"{to}/orders-0"));
     }
 
+    /// <summary>Returns when the broker has forgotten the move. It deletes the file in the source directory first, and then the log's note.</summary>
     private protected async Task MoveAndReportAsync()
     {
         await MoveAsync();
         await QuorumSite.UntilAsync(() => !Disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
+        await QuorumSite.UntilAsync(() => !HasMoveNote("/b/orders-0"));
     }
+
+    private protected bool HasMoveNote(string log) => Disk.Files(log).Any(static name => name.Contains(".moved", StringComparison.Ordinal));
 
     private protected Task<long> ProduceAsync(string topic = Topic) => ZooKeeperSite.ProduceAsync(Node, topic);
 

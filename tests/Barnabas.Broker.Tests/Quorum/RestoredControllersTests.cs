@@ -134,22 +134,10 @@ public sealed class RestoredControllersTests
         where name.StartsWith("__cluster_metadata-0.", StringComparison.Ordinal)
         select Path.Combine(directory, name);
 
-    /// <summary>Returns the action that puts a directory back as it is now. A file that an idle node replaces meanwhile is left out.</summary>
+    /// <summary>Returns the action that puts a directory back as it is now.</summary>
     private static Action Snapshot(IDisk disk, string directory)
     {
-        Dictionary<string, byte[]> files = [];
-        foreach (string name in disk.Files(directory))
-        {
-            try
-            {
-                files[Path.Combine(directory, name)] = disk.ReadFile(Path.Combine(directory, name));
-            }
-            catch (FileNotFoundException) when (!disk.Files(directory).Contains(name))
-            {
-                continue;
-            }
-        }
-
+        Dictionary<string, byte[]> files = LiveFiles.Read(disk, directory);
         Action[] children = [.. disk.Directories(directory).Select(name => Snapshot(disk, Path.Combine(directory, name)))];
         return () =>
         {
@@ -159,9 +147,9 @@ public sealed class RestoredControllersTests
             }
 
             disk.CreateDirectory(directory);
-            foreach ((string path, byte[] bytes) in files)
+            foreach ((string name, byte[] bytes) in files)
             {
-                disk.ReplaceFile(path, bytes);
+                disk.ReplaceFile(Path.Combine(directory, name), bytes);
             }
 
             Array.ForEach(children, static child => child());
