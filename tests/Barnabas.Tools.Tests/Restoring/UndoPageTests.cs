@@ -166,11 +166,12 @@ public sealed class UndoPageTests
             key => producer.SendAsync(new ProducerRecord<string, string?>("prices", 1, null, key, value, new Headers().Add("by", value)))));
     }
 
+    /// <summary>Returns the next millisecond once it is over. A write and the restore point after it can both fit into one millisecond.</summary>
     internal static async Task<long> NextMillisecondAsync()
     {
-        long now = NowMs;
-        await Poll.UntilAsync("the clock", LostCluster.Bound, () => NowMs > now);
-        return now + 1;
+        long next = NowMs + 1;
+        await Poll.UntilAsync("the clock", LostCluster.Bound, () => NowMs > next);
+        return next;
     }
 
     /// <summary>
