@@ -333,6 +333,22 @@ public sealed class AdminCallTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Topic_on_a_broker_that_has_just_joined_is_described_with_its_address_and_rack()
+    {
+        await _time.RunAsync(_admin.ListTopicsAsync(cancellation: Token));
+        FakeBroker joined = _cluster.AddBroker(4);
+        joined.Rack = "west";
+        _cluster.On<DescribeTopicPartitionsRequest>(static _ => new DescribeTopicPartitionsResponse
+        {
+            Topics = [new() { Name = "a", Partitions = [new() { LeaderId = 4, ReplicaNodes = [4], IsrNodes = [4] }] }],
+        });
+
+        var topic = (await _time.RunAsync(_admin.DescribeTopicsAsync(["a"], cancellation: Token)))["a"].Value;
+
+        Assert.Equal(new(4, joined.Host, joined.Port, "west"), topic.Partitions[0].Leader);
+    }
+
+    [Fact]
     public async Task Replicas_are_looked_for_in_the_directories_of_their_own_brokers()
     {
         _cluster.On<DescribeLogDirsRequest>(static request => new DescribeLogDirsResponse

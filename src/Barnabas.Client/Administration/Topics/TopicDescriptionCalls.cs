@@ -75,6 +75,7 @@ internal sealed class TopicDescriptionCalls(CallRunner runner)
     private async Task DescribePagedAsync(Ask<string, TopicDescription> ask, DescribeTopicsOptions options)
     {
         ImmutableDictionary<int, BrokerNode> nodes = runner.Cluster.View.Brokers;
+        bool areNodesCurrent = false;
         Dictionary<string, TopicDescription> described = new(StringComparer.Ordinal);
         List<string> names = [.. ask.Keys.Order(StringComparer.Ordinal)];
         DescribeTopicPartitionsRequest.CursorData? cursor = null;
@@ -86,6 +87,13 @@ internal sealed class TopicDescriptionCalls(CallRunner runner)
                 ResponsePartitionLimit = options.PartitionsPerAnswer,
                 Topics = [.. names.Select(static name => new DescribeTopicPartitionsRequest.TopicRequest { Name = name })],
             }).ConfigureAwait(false);
+            if (!areNodesCurrent && !ReplicasIn(response).All(nodes.ContainsKey))
+            {
+                // The response has only ids, and a broker may have joined since this client's last metadata.
+                nodes = NodesOf(await ask.SendAsync(new MetadataRequest { Topics = [] }).ConfigureAwait(false));
+                areNodesCurrent = true;
+            }
+
             foreach (var topic in response.Topics)
             {
                 if (topic.ErrorCode != ErrorCode.None)
@@ -130,6 +138,9 @@ internal sealed class TopicDescriptionCalls(CallRunner runner)
             }
         }
     }
+
+    private static IEnumerable<int> ReplicasIn(DescribeTopicPartitionsResponse response) =>
+        response.Topics.SelectMany(static topic => topic.Partitions).SelectMany(static partition => partition.ReplicaNodes);
 
     private static ImmutableDictionary<int, BrokerNode> NodesOf(MetadataResponse response) =>
         response.Brokers.ToImmutableDictionary(static broker => broker.NodeId, static broker => new BrokerNode(broker.NodeId, broker.Host, broker.Port, broker.Rack));
