@@ -232,6 +232,9 @@ public sealed class ClusterProblemTests
         var person = new OnCall(cluster.BootstrapServers);
         await cluster.CreateTopicAsync("orders", 6);
         await using var producer = cluster.CreateProducer<string, string>();
+
+        // A leader that has committed nothing since its start cannot prove its handover clean, and keeps its last records as a stray.
+        await Task.WhenAll(Enumerable.Range(0, 6).Select(async partition => await producer.SendAsync(new("orders", partition, null, "first", "value"))));
         foreach (var node in cluster.Nodes)
         {
             Task restart = node.RestartAsync();
