@@ -97,27 +97,22 @@ public sealed class ProtocolTests : ScriptedConsumers
     [Fact]
     public async Task Second_consumer_with_the_same_instance_id_hears_of_it()
     {
-        Cluster.On(ApiKey.ConsumerGroupHeartbeat, Refuse(ErrorCode.UnreleasedInstanceId));
+        // The member tries once a second, and complains after a minute. The held heartbeat then stops the clock until the poll has thrown.
+        for (int i = 0; i < 70; i++)
+        {
+            Cluster.Next(ApiKey.ConsumerGroupHeartbeat, Refuse(ErrorCode.UnreleasedInstanceId));
+        }
+
+        var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Cluster.Next(ApiKey.ConsumerGroupHeartbeat, FakeReply.When(released.Task));
         await using var consumer = Member(GroupProtocol.Consumer, static options => options with { GroupInstanceId = "till-1" });
 
         Assert.Equal(ErrorCode.UnreleasedInstanceId, (await FailAsync<KafkaException>(consumer)).Code);
 
-        Assert.InRange(Time.Elapsed.TotalSeconds, 60, 600);
-        Cluster.Reset(ApiKey.ConsumerGroupHeartbeat);
-        // The member keeps trying, so a heartbeat that was refused before the reset may still fail a poll.
-        await PollUntilAssignedAsync();
+        Assert.InRange(Time.Elapsed.TotalSeconds, 60, 120);
+        released.SetResult();
         Write(Partition, "a");
         Assert.Equal(["a"], await ReadAsync(consumer, 1));
-
-        async Task PollUntilAssignedAsync()
-        {
-            for (int refusals = 0; consumer.Assignment.Count == 0; refusals++)
-            {
-                Assert.InRange(refusals, 0, 2);
-                Exception? failure = await Xunit.Record.ExceptionAsync(() => PollUntilAsync(consumer, () => consumer.Assignment.Count > 0));
-                Assert.True(failure is null or KafkaException { Code: ErrorCode.UnreleasedInstanceId }, failure?.ToString());
-            }
-        }
     }
 
     [Fact]
