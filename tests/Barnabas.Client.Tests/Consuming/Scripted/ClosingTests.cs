@@ -82,9 +82,11 @@ public sealed class ClosingTests : ScriptedConsumers
     [InlineData(true)]
     public async Task Listener_may_close_the_consumer_that_calls_it(bool blocks)
     {
+        var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         KafkaConsumer<string?, string?> consumer = null!;
         consumer = Member(new Listener(async _ =>
         {
+            told.SetResult();
             if (blocks)
             {
                 consumer.Dispose();
@@ -95,9 +97,12 @@ public sealed class ClosingTests : ScriptedConsumers
             }
         }));
 
-        await FailAsync<ObjectDisposedException>(consumer);
+        // A listener that blocks would block the caller too.
+        Task poll = Task.Run(async () => await consumer.PollAsync(LongPoll, Cancellation), Cancellation);
+        await Time.RunAsync(told.Task);
 
-        await Time.RunAsync(consumer.DisposeAsync().AsTask());
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => Time.RunAsync(poll, OnlyBackoffs));
+        await Time.RunAsync(consumer.DisposeAsync().AsTask(), OnlyBackoffs);
         Assert.Null(Cluster.Group("g").MemberId);
     }
 
