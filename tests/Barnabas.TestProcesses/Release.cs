@@ -20,7 +20,7 @@ public sealed class Release(string version)
         .Single(row => row.StartsWith($"| {version} |", StringComparison.Ordinal)).Split('|')[3].Trim();
 
     /// <summary>The releases whose programs the tests run, oldest first.</summary>
-    public static IReadOnlyList<string> Versions { get; } = ["0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"];
+    public static IReadOnlyList<string> Versions { get; } = ["0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"];
 
     /// <summary>Those that have <c>samples/Shop</c>.</summary>
     public static IEnumerable<string> VersionsWithShop => Versions.Skip(1);

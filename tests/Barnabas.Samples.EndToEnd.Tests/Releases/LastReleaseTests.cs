@@ -7,28 +7,10 @@ namespace Barnabas.Samples.EndToEnd.Tests.Releases;
 public sealed class LastReleaseTests
 {
     /// <summary>The steps whose results differ on purpose, with what their warnings must name. Empty it at each release.</summary>
-    private static readonly Dictionary<string, string> Deliberate = new()
-    {
-        ["erased"] = "is also sent there",
-    };
+    private static readonly Dictionary<string, string> Deliberate = [];
 
     /// <summary>The steps that the last release broke. They have the results of the release before it. Empty it at each release.</summary>
-    private static readonly string[] Repaired =
-    [
-        "send-missing",
-        "send-with-callback",
-        "send-refused",
-        "send-unreachable",
-        "send-in-service",
-        "tested",
-        "faulty",
-        "labelled",
-        "dead-letters",
-        "owned",
-        "grown",
-        "numbers-as-the-note-advises",
-        "restart-gate",
-    ];
+    private static readonly string[] Repaired = [];
 
     [Fact]
     public async Task Results_are_those_of_the_last_release_or_are_repaired_or_come_with_a_warning()
