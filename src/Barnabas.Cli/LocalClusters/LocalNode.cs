@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Barnabas.Broker.Configuration;
 using Barnabas.Cli.Processes;
 using Barnabas.Cli.Server;
+using Barnabas.Network.Serving;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Tools.Presenting;
@@ -90,6 +91,10 @@ internal sealed class LocalNode
 
         return null;
     }
+
+    /// <summary>One of the node's ports whose local clients the node would take from another process, or null.</summary>
+    public int? SharedPort(SharedPorts ports) =>
+        Ports.Select(port => ports.Find(IPAddress.Loopback, port)?.Port).FirstOrDefault(static port => port is not null);
 
     /// <summary>
     /// Starts the node, and waits up to <paramref name="timeout"/> until it serves clients. Log recovery after a crash can take longer. Cancellation ends the

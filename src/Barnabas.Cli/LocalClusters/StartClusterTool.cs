@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Net;
 using Barnabas.Cli.Server;
+using Barnabas.Network.Serving;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -47,7 +48,20 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
         bool isNew = cluster is null;
         cluster ??= Create(run);
         LocalNode[] stopped = [.. NodesOf(run, cluster).Where(static node => node.Process.Id is null)];
-        if (TakenPort(stopped) is { } problem)
+        string? problem = TakenPort(stopped, static node => node.TakenPort());
+        if (problem is null && TakenPort(stopped, static node => node.SharedPort(SharedPorts.OfSystem)) is { } shared)
+        {
+            if (isNew && !run.Has(FirstPort))
+            {
+                problem = shared;
+            }
+            else
+            {
+                run.Context.Error.WriteLine($"{shared}, or clients may reach the wrong one.");
+            }
+        }
+
+        if (problem is not null)
         {
             if (isNew)
             {
@@ -86,8 +100,8 @@ internal sealed class StartClusterTool(ClusterTool cluster) : LocalClusterTool(c
         return LocalCluster.Create(DirectoryOf(run), nodes, port);
     }
 
-    private static string? TakenPort(IEnumerable<LocalNode> nodes) => nodes
-        .Select(static node => node.TakenPort() is { } port ? string.Create(CultureInfo.InvariantCulture, $"Another process listens on port {port}, which node {node.Id} needs: stop it") : null)
+    private static string? TakenPort(IEnumerable<LocalNode> nodes, Func<LocalNode, int?> portOf) => nodes
+        .Select(node => portOf(node) is { } port ? string.Create(CultureInfo.InvariantCulture, $"Another process listens on port {port}, which node {node.Id} needs: stop it") : null)
         .FirstOrDefault(static problem => problem is not null);
 
     private static void TellUrls(Invocation run, string words, IEnumerable<string?> urls)

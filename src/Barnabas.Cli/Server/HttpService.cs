@@ -1,4 +1,3 @@
-using System.Net.NetworkInformation;
 using System.Runtime.CompilerServices;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
@@ -48,7 +47,6 @@ internal sealed class HttpService : IAsyncDisposable
             {
                 address = address with { Host = "127.0.0.1", IsDefault = true };
                 WebFramework.Require();
-                RefuseSharedPort(address.Port);
             }
 
             return OpenAsync(address, configuration, logging);
@@ -87,15 +85,6 @@ internal sealed class HttpService : IAsyncDisposable
         if (_opening.IsCompletedSuccessfully)
         {
             await _opening.Result.DisposeAsync();
-        }
-    }
-
-    /// <summary>Windows and macOS would let the console bind loopback, and take over the local clients of a program that listens on all interfaces.</summary>
-    private static void RefuseSharedPort(int port)
-    {
-        if (!OperatingSystem.IsLinux() && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == port))
-        {
-            throw new BrokerStartException($"Another process listens on port {port}. Choose another address in {HttpAddress.Key}.");
         }
     }
 

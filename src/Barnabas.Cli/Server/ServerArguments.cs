@@ -34,10 +34,12 @@ internal sealed class ServerArguments
 
     public string? File(ParseResult parsed) => parsed.GetValue(_file)?.FullName;
 
+    public string[] Overrides(ParseResult parsed) => parsed.GetValue(_overrides) ?? [];
+
     /// <summary>The environment variables of the container; null unless the process was told that it runs in one.</summary>
     public Dictionary<string, string>? Container(ParseResult parsed) =>
         parsed.GetValue(_container) ? ContainerEnvironment.OfThisProcess() : null;
 
     /// <inheritdoc cref="ServerProperties.Read"/>
-    public Dictionary<string, string> Properties(ParseResult parsed) => ServerProperties.Read(File(parsed), parsed.GetValue(_overrides) ?? [], Container(parsed));
+    public Dictionary<string, string> Properties(ParseResult parsed) => ServerProperties.Read(File(parsed), Overrides(parsed), Container(parsed));
 }

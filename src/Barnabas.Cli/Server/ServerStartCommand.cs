@@ -8,6 +8,7 @@ using Barnabas.Cli.Processes;
 using Barnabas.Cli.Restoring;
 using Barnabas.Memory;
 using Barnabas.Monitoring;
+using Barnabas.Network.Serving;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Cli.Server;
@@ -129,6 +130,7 @@ internal static partial class ServerStartCommand
         var container = arguments.Container(parsed);
         if (arguments.File(parsed) is null && container is null)
         {
+            SingleNodeDefaults.RefuseSharedPort(arguments.Overrides(parsed), SharedPorts.OfSystem);
             Console.WriteLine($"No configuration file was named: this is a single broker for this machine, with its data in {string.Join(", ", configuration.LogDirs)}");
         }
 

@@ -1,4 +1,7 @@
+using System.Net;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Network.Serving;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 
@@ -8,6 +11,8 @@ namespace Barnabas.Cli.Server;
 internal static class SingleNodeDefaults
 {
     private const string DataDirectory = "log.dirs";
+    private const string Listeners = "listeners";
+    private const int LocalPort = 9092;
 
     /// <summary>Makes the node broker and controller unless it uses ZooKeeper. If it names no other node, its internal topics get one replica.</summary>
     public static void AddTo(Dictionary<string, string> properties)
@@ -45,7 +50,24 @@ internal static class SingleNodeDefaults
     }
 
     /// <summary>Only this machine's programs can connect, because the broker has no authentication.</summary>
-    public static void AddLocalListener(Dictionary<string, string> properties) => properties.TryAdd("listeners", "PLAINTEXT://localhost:9092");
+    public static void AddLocalListener(Dictionary<string, string> properties) =>
+        properties.TryAdd(Listeners, $"PLAINTEXT://localhost:{LocalPort}");
+
+    /// <summary>Keeps the default listener from taking the clients of a Kafka that is already running.</summary>
+    /// <param name="overrides">The user's settings. Listeners among them only get the broker's warning.</param>
+    /// <param name="ports">The other listeners of this machine.</param>
+    /// <exception cref="BrokerStartException">Another process listens on the default port.</exception>
+    public static void RefuseSharedPort(IEnumerable<string> overrides, SharedPorts ports)
+    {
+        Dictionary<string, string> chosen = [];
+        PropertiesReader.Override(chosen, overrides);
+        if (!chosen.ContainsKey(Listeners) && ports.Find(IPAddress.Loopback, LocalPort) is { } other)
+        {
+            throw new BrokerStartException(
+                $"Another process listens on {other}, and this broker would take over its local clients. Stop that "
+                + $"process, or choose another port with --override {Listeners}=PLAINTEXT://localhost:19092.");
+        }
+    }
 
     /// <param name="properties">The node's properties.</param>
     /// <param name="directory">The data directory, unless the properties name one.</param>

@@ -1,6 +1,8 @@
+using System.Net;
 using System.Net.Sockets;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Memory;
+using Barnabas.Network.Serving;
 using Barnabas.Threading;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -40,7 +42,7 @@ internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsy
         try
         {
             ListenOptions? bound = null;
-            options.Listen(address.Resolve(), listener =>
+            options.Listen(Resolve(address, SharedPorts.OfSystem, logging.CreateLogger<HttpPort>()), listener =>
             {
                 bound = listener;
                 listener.Protocols = HttpProtocols.Http1;
@@ -59,6 +61,24 @@ internal sealed class HttpPort(KestrelServer server, HttpAddress address) : IAsy
             throw new BrokerStartException(
                 $"Cannot listen on {address.Host}:{address.Port} ({e.GetBaseException().Message}). Choose another address in {address.Source}.");
         }
+    }
+
+    /// <summary>Returns the address to bind. Only a port that the user has chosen may be shared with another process.</summary>
+    /// <exception cref="IOException">The port is a default, and another process listens on it.</exception>
+    public static IPEndPoint Resolve(HttpAddress address, SharedPorts ports, ILogger logger)
+    {
+        IPEndPoint endpoint = address.Resolve();
+        if (ports.Find(endpoint.Address, endpoint.Port) is { } other)
+        {
+            if (address.IsDefault)
+            {
+                throw new IOException($"another process listens on {other}");
+            }
+
+            logger.PortShared(address.Source, other);
+        }
+
+        return endpoint;
     }
 
     /// <summary>Aborts requests in progress, because a live tail never ends by itself.</summary>

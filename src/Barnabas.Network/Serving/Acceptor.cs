@@ -26,6 +26,9 @@ internal sealed class Acceptor : IAcceptor
 
     public ListenerEndpoint Endpoint { get; }
 
+    /// <summary>The address of another process that was listening on the same port, or null.</summary>
+    private IPEndPoint? SharedWith { get; init; }
+
     /// <exception cref="SocketException">The address is in use or does not belong to this machine, or the host name is unknown.</exception>
     public static Acceptor Bind(ListenerEndpoint endpoint, SocketServerOptions options)
     {
@@ -33,8 +36,9 @@ internal sealed class Acceptor : IAcceptor
         {
             IPAddress address = AddressOf(endpoint.Host);
             bool isLocalhost = "localhost".Equals(endpoint.Host, StringComparison.OrdinalIgnoreCase) && address.Equals(IPAddress.Loopback);
+            IPEndPoint? other = options.SharedPorts.Find(address, endpoint.Port);
             var sockets = ListeningSockets.Bind(address, isLocalhost ? IPAddress.IPv6Loopback : null, endpoint.Port, options.SocketReceiveBufferBytes);
-            return new Acceptor(sockets, endpoint with { Port = sockets.Port }, options);
+            return new Acceptor(sockets, endpoint with { Port = sockets.Port }, options) { SharedWith = other };
         }
         catch (SocketException failure)
         {
@@ -56,7 +60,11 @@ internal sealed class Acceptor : IAcceptor
 
     public async Task RunAsync(ConnectionQuotas quotas, Action<ListenerEndpoint, Transport> accepted, TimeProvider time, ILogger logger)
     {
-        if (_sockets.IsSecondTaken)
+        if (SharedWith is { } other)
+        {
+            logger.PortShared(Endpoint.Name, other);
+        }
+        else if (_sockets.IsSecondTaken)
         {
             logger.IPv6LoopbackTaken(Endpoint.Name, Endpoint.Port);
         }

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Network.Serving;
@@ -45,4 +46,9 @@ internal static partial class NetworkLog
         "Listener {Listener} listens only on 127.0.0.1, because another process is using port {Port} on ::1. Clients of localhost may reach that process: stop it, "
         + "or choose another port")]
     public static partial void IPv6LoopbackTaken(this ILogger logger, string listener, int port);
+
+    [LoggerMessage(14, LogLevel.Warning,
+        "Listener {Listener} shares its port with another process, which listens on {Other}. "
+        + "Clients may reach the wrong one: stop that process, or choose another port")]
+    public static partial void PortShared(this ILogger logger, string listener, IPEndPoint other);
 }

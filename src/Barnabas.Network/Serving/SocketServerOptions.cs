@@ -86,6 +86,9 @@ public sealed record SocketServerOptions
     /// <summary>Binds a listener.</summary>
     internal Func<ListenerEndpoint, SocketServerOptions, IAcceptor> Bind { get; init; } = Acceptor.Bind;
 
+    /// <summary>Knows the other listeners of this machine.</summary>
+    internal SharedPorts SharedPorts { get; init; } = SharedPorts.OfSystem;
+
     /// <summary>Runs the connections.</summary>
     internal Threads Threads { get; init; } = Threads.System;
 

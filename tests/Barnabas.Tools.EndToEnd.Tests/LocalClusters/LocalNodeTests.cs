@@ -57,6 +57,7 @@ public sealed class LocalNodeTests : LocalClusterTestBase
     [Fact]
     public async Task Process_of_somebody_else_is_left_alone()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no sleep program to stand in for the other process.");
         var node = LocalCluster.Create(Cluster, nodes: 1, firstPort: 9092).Nodes[0];
         await using var other = RealTool.StartCommand("sleep", ["60"]);
         foreach (int id in (int[])[other.Id, Environment.ProcessId])

@@ -5,13 +5,7 @@ namespace Barnabas.Tools.Tests.LocalClusters;
 /// <summary>Gives each test of <c>barnabas cluster</c> a directory of its own.</summary>
 public abstract class LocalClusterTestBase : IDisposable
 {
-    private readonly TemporaryDirectory _home;
-
-    protected LocalClusterTestBase()
-    {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Local clusters do not run on Windows.");
-        _home = new();
-    }
+    private readonly TemporaryDirectory _home = new();
 
     protected string Home => _home.Path;
 
