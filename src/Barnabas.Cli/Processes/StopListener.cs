@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Processes;
 
@@ -9,7 +9,7 @@ namespace Barnabas.Cli.Processes;
 /// </summary>
 internal sealed class StopListener : IDisposable
 {
-    private readonly PosixSignalRegistration[] _signals;
+    private readonly StopSignals _signals;
     private readonly EventWaitHandle? _event;
     private readonly RegisteredWaitHandle? _wait;
     private readonly bool _isRegistered;
@@ -17,9 +17,7 @@ internal sealed class StopListener : IDisposable
     /// <param name="stop">Begins the stop. If it returns false, a signal kills the process.</param>
     public StopListener(Func<bool> stop)
     {
-        // The runtime leaves a signal alone that is ignored, as SIGHUP is in a daemon or under nohup.
-        PosixSignal[] signals = [PosixSignal.SIGTERM, PosixSignal.SIGINT, PosixSignal.SIGHUP];
-        _signals = [.. signals.Select(signal => PosixSignalRegistration.Create(signal, context => context.Cancel = stop()))];
+        _signals = StopSignals.Listen(_ => stop());
         string? name = null;
         if (OperatingSystem.IsWindows())
         {
@@ -34,13 +32,14 @@ internal sealed class StopListener : IDisposable
 
     public void Dispose()
     {
-        Array.ForEach(_signals, static signal => signal.Dispose());
         _wait?.Unregister(null);
         _event?.Dispose();
         if (_isRegistered)
         {
             ServerRegistry.OfThisUser.Unregister();
         }
+
+        _signals.Dispose();
     }
 
     private static bool TryRegister(string? stopEvent)

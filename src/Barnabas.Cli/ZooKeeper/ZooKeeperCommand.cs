@@ -36,7 +36,7 @@ internal static class ZooKeeperCommand
         // Znodes are UTF-8 whatever the locale is.
         using var console = Utf8Console.Enter();
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
-        using var input = new StreamReader(Console.OpenStandardInput(), utf8);
+        using var input = new StreamReader(TypedText.OfConsole() ?? Console.OpenStandardInput(), utf8);
         await using StreamWriter output = new(Console.OpenStandardOutput(), utf8) { AutoFlush = true }, error = new(Console.OpenStandardError(), utf8) { AutoFlush = true };
         TextWriter shared = TextWriter.Synchronized(output);
         var shell = new ZooKeeperShell(

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Tools.Running;
@@ -33,20 +32,16 @@ public static class ToolProcess
     {
         using var stop = new CancellationTokenSource();
         var request = new StopRequest(TimeProvider.System);
-        void OnSignal(PosixSignalContext signal)
+        using var signals = StopSignals.Listen(signal =>
         {
-            if (request.Take(signal.Signal))
+            bool isClean = request.Take(signal);
+            if (isClean)
             {
-                signal.Cancel = true;
                 stop.Cancel();
             }
-        }
 
-        using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
-        using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
-
-        // The runtime leaves a signal alone that is ignored, as SIGHUP is under nohup.
-        using var hungUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
+            return isClean;
+        });
         using var console = Utf8Console.Enter();
         var context = new ToolContext(StandardInput(), StandardOutput.Open(), new LossyWriter(Console.Error))
         {
@@ -73,8 +68,9 @@ public static class ToolProcess
     /// <summary>
     /// Opens standard input. The runtime's own stream reads a terminal key by key and does not treat Ctrl-D as the end of the input.
     /// </summary>
-    private static Stream StandardInput() =>
-        OperatingSystem.IsWindows() ? Console.OpenStandardInput() : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 1, isAsync: false);
+    private static Stream StandardInput() => OperatingSystem.IsWindows()
+        ? TypedText.OfConsole() ?? Console.OpenStandardInput()
+        : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 1, isAsync: false);
 
     /// <summary>Reads keys on a separate background thread, because a read from a terminal cannot be interrupted.</summary>
     private static void ReadKeys(Action<char> pressed) => new Thread(() =>
