@@ -45,7 +45,7 @@ public sealed class KafkaNode
         _time = time;
         _clock = new(options.Time, time);
         _memory = new(time);
-        Disk = new(options.InMemoryDisk ? new MemoryDisk(time) : FileDisk.Instance);
+        Disk = new(options.InMemoryDisk ? new MemoryDisk(time) : FileDisk.Instance) { IsTemporary = true };
     }
 
     /// <summary>The broker's <c>node.id</c>, counted from 1.</summary>

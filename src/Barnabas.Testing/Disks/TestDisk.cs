@@ -43,6 +43,11 @@ public sealed class TestDisk(IDisk disk) : IDisk
     /// <summary>Evicts all file contents from the page cache, so that the next read goes to the disk.</summary>
     public void DropCaches() => _cache.Drop();
 
+    /// <summary>
+    /// Whether the files need not survive a power failure. Syncs then stall and count as usual, but do not reach the drive.
+    /// </summary>
+    internal bool IsTemporary { get; init; }
+
     /// <summary>Called before each write. A test can block in it to simulate a slow disk.</summary>
     internal Action? OnWrite { get; set; }
 
@@ -110,9 +115,12 @@ public sealed class TestDisk(IDisk disk) : IDisk
     public void SyncDirectory(string path)
     {
         _runs.Wait();
+        if (!IsTemporary)
+        {
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
-        disk.SyncDirectory(path);
+            disk.SyncDirectory(path);
 #pragma warning restore RS0030
+        }
     }
 
     /// <summary>Called before each flush of a file.</summary>

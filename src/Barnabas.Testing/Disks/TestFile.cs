@@ -42,9 +42,12 @@ internal sealed class TestFile(TestDisk disk, string path, IDiskFile file) : IDi
         disk.WaitUntilItRuns();
         disk.OnFlush?.Invoke();
         disk.CountFlush();
+        if (!disk.IsTemporary)
+        {
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
-        file.Flush();
+            file.Flush();
 #pragma warning restore RS0030
+        }
     }
 
     public bool IsCached(long position, int length) => disk.IsCached(path, position, length);

@@ -2,6 +2,7 @@ using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Disk;
 
 namespace Barnabas.Testing.Tests.Clusters;
 
@@ -116,5 +117,21 @@ public sealed class KafkaClusterTests
         }
 
         return values;
+    }
+
+    [Fact]
+    public async Task Syncs_of_the_temporary_files_are_counted_but_do_not_reach_the_drive()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+
+        await kafka.StopAsync();
+
+        Assert.True(kafka.Disk.Flushes > 0);
+
+        // The operating system would refuse to sync a closed file or a missing directory.
+        IDiskFile closed = kafka.Disk.Open(Path.Combine(kafka.DataDirectory, "closed"), create: true);
+        closed.Dispose();
+        Assert.Null(Record.Exception(closed.Flush));
+        Assert.Null(Record.Exception(() => kafka.Disk.SyncDirectory(Path.Combine(kafka.DataDirectory, "missing"))));
     }
 }
