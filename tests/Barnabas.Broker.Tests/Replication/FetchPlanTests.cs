@@ -138,6 +138,24 @@ public sealed class FetchPlanTests
         Assert.Null(_plan.Next(0));
     }
 
+    [Fact]
+    public void Plan_is_active_while_any_partition_is_not_suspended()
+    {
+        FollowedPartition throttled = Add(0, offset: 5);
+        Assert.True(_plan.IsActive);
+
+        _plan.Suspend(throttled, nowMs: 0, delayMs: 100);
+        _plan.Next(100, static _ => 100);
+        Assert.False(_plan.IsActive);
+
+        _plan.Next(200, static _ => 0);
+        Assert.True(_plan.IsActive);
+
+        _plan.Suspend(throttled, nowMs: 200, delayMs: 100);
+        Add(0, offset: 5);
+        Assert.True(_plan.IsActive);
+    }
+
     private static (int, long)[] Named(FetchRequest request) =>
         [.. request.Topics.SelectMany(static topic => topic.Partitions).Select(static partition => (partition.Partition, partition.FetchOffset)).Order()];
 

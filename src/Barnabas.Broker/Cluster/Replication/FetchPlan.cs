@@ -24,6 +24,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
 
     private readonly Dictionary<(Guid TopicId, int Index), FollowedPartition> _partitions = [];
     private readonly PriorityQueue<FollowedPartition, long> _delayed = new();
+    private readonly HashSet<FollowedPartition> _suspended = [];
     private readonly List<FollowedPartition> _changed = [];
     private readonly List<FollowedPartition> _forgotten = [];
     private int _inSession;
@@ -35,6 +36,9 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     private long _lastFlushCheckMs = long.MinValue;
 
     public int Count => _partitions.Count;
+
+    /// <summary>Whether any partition is not suspended.</summary>
+    public bool IsActive => _partitions.Count > _suspended.Count;
 
     /// <summary>When the first paused partition may be fetched again, or null.</summary>
     public long? NextDueMs => _delayed.TryPeek(out _, out long due) ? due : null;
@@ -58,6 +62,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     {
         if (_partitions.Remove((topicId, index), out var partition))
         {
+            _suspended.Remove(partition);
             LeaveSession(partition);
         }
     }
@@ -89,6 +94,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     {
         LeaveSession(partition);
         partition.IsSuspended = true;
+        _suspended.Add(partition);
         _delayed.Enqueue(partition, nowMs + Math.Min(delayMs, MaxDelayMs));
     }
 
@@ -109,6 +115,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             else if (IsFollowed(waiting))
             {
                 waiting.IsSuspended = false;
+                _suspended.Remove(waiting);
                 Change(waiting);
             }
         }

@@ -13,7 +13,10 @@ namespace Barnabas.Broker.Replication;
 /// </summary>
 internal sealed class FetcherPair : IFetcherOwner, IAsyncDisposable
 {
-    /// <summary>A partition that has caught up waits for the main fetcher's next request before it can join the ISR.</summary>
+    /// <summary>
+    /// A partition that has caught up waits for the main fetcher's next request before it can join the ISR. The limit does
+    /// not apply while a throttle suspends the catch-up, which may then take hours.
+    /// </summary>
     private const int MaxWaitDuringCatchUpMs = 50;
 
     /// <summary>Taken before the lock of either fetcher, so that a partition is never seen between the two.</summary>
@@ -73,7 +76,7 @@ internal sealed class FetcherPair : IFetcherOwner, IAsyncDisposable
     {
         lock (_gate)
         {
-            return _catchUp is { IsIdle: false } && fetcher != _catchUp ? MaxWaitDuringCatchUpMs : int.MaxValue;
+            return _catchUp is { IsActive: true } && fetcher != _catchUp ? MaxWaitDuringCatchUpMs : int.MaxValue;
         }
     }
 

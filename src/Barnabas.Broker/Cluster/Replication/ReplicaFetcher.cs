@@ -107,6 +107,18 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="FetchPlan.IsActive"/>
+    public bool IsActive
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _plan.IsActive;
+            }
+        }
+    }
+
     public void Follow(Partition partition, int leaderEpoch)
     {
         lock (_gate)
