@@ -52,4 +52,25 @@ public sealed class StrayExpiryTests
 
         Assert.Equal(stays, disk.DirectoryExists(stray!));
     }
+
+    [Theory]
+    [InlineData(true, true, false)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    public void Start_warns_of_a_stray_unless_it_is_a_removed_replica_that_expires(bool isWholeLog, bool expires, bool warns)
+    {
+        using var files = new TemporaryDirectory();
+        using var log = new LogLines();
+        string stray = Directory.CreateDirectory(Path.Combine(files.Path, $"orders-0.{Guid.Empty:N}-stray")).FullName;
+        File.WriteAllText(Path.Combine(stray, isWholeLog ? "partition.metadata" : "00000000000000000000.log"), "");
+        if (expires)
+        {
+            File.WriteAllText(Path.Combine(stray, Salvage.ExpiryMarker), "");
+        }
+
+        var storage = new StorageContext(TimeProvider.System, new Random(1)) { Logger = log };
+        using var logs = LogManager.Open(new LogManagerOptions { LogDirectories = [files.Path], Context = storage });
+
+        Assert.Equal(warns, log.Texts.Exists(static line => line.Contains("may be the only copies")));
+    }
 }

@@ -50,6 +50,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
             }
         }
 
+        strays.RemoveAll(name => StrayExpiry.IsRemovedReplica(context.Disk, Path.Combine(directory.DirectoryPath, name)));
         if (strays.Count > 0)
         {
             StorageLog.StrayDirectories(context.Logger, directory.DirectoryPath, strays.Count, strays[0]);

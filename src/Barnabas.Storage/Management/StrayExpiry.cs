@@ -1,5 +1,6 @@
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Loading;
 
 namespace Barnabas.Storage.Management;
@@ -11,6 +12,11 @@ namespace Barnabas.Storage.Management;
 internal static class StrayExpiry
 {
     private const long MinAgeMs = 7 * 24 * 3_600_000L;
+
+    /// <summary>Whether a stray is the whole log of a removed replica, which a running broker would have deleted at once.</summary>
+    public static bool IsRemovedReplica(IDisk disk, string stray) =>
+        disk.FileExists(Path.Combine(stray, Salvage.ExpiryMarker))
+        && disk.FileExists(Path.Combine(stray, PartitionMetadataFile.FileName));
 
     /// <exception cref="IOException">The disk failed.</exception>
     public static void Run(LogManager manager, LogDirectory directory, StorageContext context, long now)
@@ -45,9 +51,8 @@ internal static class StrayExpiry
                 return false;
             }
 
-            // A whole log is a removed replica, which a running broker would have deleted at once.
             long ageMs = now - context.Disk.LastModified(marker);
-            if (context.Disk.FileExists(Path.Combine(stray, PartitionMetadataFile.FileName)))
+            if (IsRemovedReplica(context.Disk, stray))
             {
                 return directory.Room.IsFull || ageMs >= MinAgeMs;
             }
