@@ -7,7 +7,7 @@ public sealed partial class RequestDispatcher
 {
     /// <summary>Creates a dispatcher without quotas and metrics.</summary>
     public RequestDispatcher(HandlerTable handlers, ILogger<RequestDispatcher> logger)
-        : this(handlers, RequestContext.SharedThreads, quotas: null, new NoMetrics(), logger)
+        : this(handlers, RequestContext.SharedThreads, quotas: null, new NoMetrics(), TimeProvider.System, logger)
     {
     }
 

@@ -191,7 +191,7 @@ internal sealed class BrokerParts
         Local = new LocalRequests(Handlers.Broker, context.Threads);
 
         RequestDispatcher Dispatcher(HandlerTable handlers, ClientQuotas? limits) =>
-            new(handlers, context.Threads, limits, requests, node.Logging.CreateLogger<RequestDispatcher>());
+            new(handlers, context.Threads, limits, requests, node.Time, node.Logging.CreateLogger<RequestDispatcher>());
     }
 
     public NodeContext Node { get; }

@@ -8,4 +8,7 @@ public readonly record struct ClientOrigin(short ApiVersion, string ClientId, st
 {
     /// <summary>Whether the sender may describe a topic; null if it may describe all topics. Thread-safe.</summary>
     internal Func<string, bool>? MayDescribe { get; init; }
+
+    /// <summary>The round trip of the sender's connection; 0 if it is unknown.</summary>
+    internal long RoundTripMs { get; init; }
 }

@@ -30,6 +30,9 @@ public sealed class Decision(long nowMs, ITopicCatalog topics)
     /// <summary>Milliseconds of a monotonic clock, for timeouts. Meaningless to another shard, so it is never recorded.</summary>
     internal long ElapsedMs { get; init; } = nowMs;
 
+    /// <summary>How long the shard's latest records took from their decision until their commit; 0 before the first.</summary>
+    internal long LatestCommitMs { get; init; }
+
     /// <summary>The size of the largest batch that the partition accepts.</summary>
     internal int MaxBatchBytes { get; init; } = int.MaxValue;
 

@@ -57,7 +57,7 @@ internal sealed class ShardLoop<TShard>
         _mailbox = new(options.RunElsewhere, OnFailure);
         _appender = new(log, new(codec, options.Compression), logger);
         _clock = new(time, () => _mailbox.Post(Tick));
-        _replies = new(CommittedOffset, next => Run(next));
+        _replies = new(CommittedOffset, _clock, next => Run(next));
         _early = new(_clock, options.LoadWaitMs);
     }
 
@@ -217,7 +217,12 @@ internal sealed class ShardLoop<TShard>
             return true;
         }
 
-        var decision = new Decision(_clock.NowMs, _topics) { ElapsedMs = _clock.ElapsedMs, MaxBatchBytes = _log.MaxBatchBytes };
+        var decision = new Decision(_clock.NowMs, _topics)
+        {
+            ElapsedMs = _clock.ElapsedMs,
+            LatestCommitMs = _replies.LatestCommitMs,
+            MaxBatchBytes = _log.MaxBatchBytes,
+        };
         try
         {
             @event(_shard, decision, state);

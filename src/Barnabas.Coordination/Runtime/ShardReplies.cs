@@ -6,8 +6,9 @@ namespace Barnabas.Coordination.Runtime;
 /// Ensures that every request to a shard gets exactly one response: its reply once the decision is committed, or an error. Owned by the shard's loop.
 /// </summary>
 /// <param name="committedOffset">The high watermark.</param>
+/// <param name="clock">The clock of <see cref="Decision.ElapsedMs"/>.</param>
 /// <param name="run">Passes the continuation of a decision to the shard.</param>
-internal sealed class ShardReplies(Func<long> committedOffset, Action<Action<Decision>> run)
+internal sealed class ShardReplies(Func<long> committedOffset, ShardClock clock, Action<Action<Decision>> run)
 {
     private readonly PendingCommits _commits = new();
     private readonly HashSet<IPendingReply> _held = [];
@@ -18,6 +19,9 @@ internal sealed class ShardReplies(Func<long> committedOffset, Action<Action<Dec
     public bool AwaitsCommit => _awaitsCommit;
 
     public long? EarliestDeadlineMs => _commits.EarliestDeadlineMs;
+
+    /// <inheritdoc cref="Decision.LatestCommitMs"/>
+    public long LatestCommitMs { get; private set; }
 
     /// <summary>Notes a request that has no answer yet.</summary>
     public void Hold(IPendingReply reply) => _held.Add(reply);
@@ -45,6 +49,11 @@ internal sealed class ShardReplies(Func<long> committedOffset, Action<Action<Dec
         {
             while (_commits.Take(committedOffset()) is { } committed)
             {
+                if (committed.RecordCount > 0)
+                {
+                    LatestCommitMs = clock.ElapsedMs - committed.ElapsedMs;
+                }
+
                 Give(committed);
             }
 

@@ -56,6 +56,24 @@ public sealed class CoordinatorRuntimeTests
     }
 
     [Fact]
+    public void A_decision_knows_how_long_the_latest_records_took_to_commit()
+    {
+        var bench = Loaded();
+        bench.Log.HoldsCommits = true;
+        _ = bench.Write("a");
+        bench.Time.Advance(TimeSpan.FromMilliseconds(700));
+        bench.Log.Commit(1);
+        Assert.Equal("0 a", Answer(bench.Read()));
+        Assert.Equal("700", LatestCommit());
+
+        _ = bench.Write("b");
+        bench.Log.Commit(2);
+        Assert.Equal("0", LatestCommit());
+
+        string LatestCommit() => Answer(bench.Ask(static (_, decision, reply) => decision.Reply(reply, $"{decision.LatestCommitMs}")));
+    }
+
+    [Fact]
     public void A_request_whose_append_may_wait_for_the_disk_runs_elsewhere_and_keeps_its_place()
     {
         var bench = Loaded();

@@ -64,6 +64,9 @@ public class ShardBench<TShard>
     /// <summary>How far the wall clock that the shard sees has been set forward. Timers are not affected.</summary>
     public long WallClockStepMs { get; set; }
 
+    /// <summary>What decisions are told about the time of the latest commit.</summary>
+    public long LatestCommitMs { get; set; }
+
     /// <summary>Larger batches are refused, as by <c>max.message.bytes</c>.</summary>
     public int MaxBatchBytes { get; set; } = int.MaxValue;
 
@@ -217,7 +220,12 @@ public class ShardBench<TShard>
     /// <summary>One event, carried out as the runtime does.</summary>
     public void Run(Action<Decision> @event)
     {
-        var decision = new Decision(NowMs + WallClockStepMs, Topics) { ElapsedMs = NowMs, MaxBatchBytes = MaxBatchBytes };
+        var decision = new Decision(NowMs + WallClockStepMs, Topics)
+        {
+            ElapsedMs = NowMs,
+            LatestCommitMs = LatestCommitMs,
+            MaxBatchBytes = MaxBatchBytes,
+        };
         @event(decision);
         var error = ErrorCode.None;
         if (decision.RecordCount > 0)

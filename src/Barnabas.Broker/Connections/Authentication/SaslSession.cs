@@ -1,3 +1,4 @@
+using Barnabas.Broker.Requests;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Serving;
@@ -73,6 +74,8 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
                 return false;
         }
 
+        // The dispatcher does not see the login, whose steps would count as a single round trip.
+        (connection.State as ClientConnection)?.OnRequest(key, listener.Time);
         if (StepAsync(request, key) is { IsCompleted: false } step)
         {
             request.HoldNextUntil(step);

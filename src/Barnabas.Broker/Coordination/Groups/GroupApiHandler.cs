@@ -49,7 +49,8 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
 
     protected abstract Task<TResponse> AnswerAsync(RequestContext context, TRequest request);
 
-    protected static ClientOrigin OriginOf(RequestContext context) => new(context.ApiVersion, context.ClientId ?? "", context.Connection.RemoteHost);
+    protected static ClientOrigin OriginOf(RequestContext context) =>
+        new(context.ApiVersion, context.ClientId ?? "", context.Connection.RemoteHost) { RoundTripMs = context.Connection.RoundTripMs };
 
     /// <summary>The origin of a request that may make its group resolve its regular expressions to topics.</summary>
     protected static ClientOrigin SubscriberOf(RequestContext context) =>

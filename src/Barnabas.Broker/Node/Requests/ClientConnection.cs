@@ -3,6 +3,7 @@ using Barnabas.Memory;
 using Barnabas.Metadata.Security;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
+using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Requests;
@@ -11,6 +12,9 @@ namespace Barnabas.Broker.Requests;
 public sealed class ClientConnection(string listenerName, EndPoint? remote)
 {
     private string? _memoryOwner;
+
+    /// <summary>The timestamp of the last request if that was ApiVersions, or else null.</summary>
+    private long? _versionsAskedAt;
 
     public string ListenerName { get; } = listenerName;
 
@@ -66,4 +70,19 @@ public sealed class ClientConnection(string listenerName, EndPoint? remote)
     public string? SoftwareName { get; set; }
 
     public string? SoftwareVersion { get; set; }
+
+    /// <summary>
+    /// The time from ApiVersions until the next request, which a client sends only when it has the response; 0 until then.
+    /// </summary>
+    internal long RoundTripMs { get; private set; }
+
+    internal void OnRequest(ApiKey? key, TimeProvider time)
+    {
+        if (_versionsAskedAt is { } askedAt)
+        {
+            RoundTripMs = (long)time.GetElapsedTime(askedAt).TotalMilliseconds;
+        }
+
+        _versionsAskedAt = key == ApiKey.ApiVersions ? time.GetTimestamp() : null;
+    }
 }

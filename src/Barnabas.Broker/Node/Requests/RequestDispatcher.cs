@@ -25,18 +25,20 @@ public sealed partial class RequestDispatcher : IRequestProcessor
     private readonly HandlerTable _handlers;
     private readonly DiskThreads _threads;
     private readonly IRequestObserver _metrics;
+    private readonly TimeProvider _time;
     private readonly ILogger _logger;
 
     /// <summary>Null on the controller's listeners, which have no quotas.</summary>
     private readonly ClientQuotas? _quotas;
 
     internal RequestDispatcher(
-        HandlerTable handlers, DiskThreads threads, ClientQuotas? quotas, IRequestObserver metrics, ILogger logger)
+        HandlerTable handlers, DiskThreads threads, ClientQuotas? quotas, IRequestObserver metrics, TimeProvider time, ILogger logger)
     {
         _handlers = handlers;
         _threads = threads;
         _quotas = quotas;
         _metrics = metrics;
+        _time = time;
         _logger = logger;
     }
 
@@ -64,6 +66,7 @@ public sealed partial class RequestDispatcher : IRequestProcessor
         {
             long? began = _metrics.Begin();
             var client = ClientOf(request.Connection);
+            client.OnRequest(key, _time);
             client.Principal = request.Connection.Principal;
             string? clientId = supported ? ReadHeader(ref frame, key, version, client) : null;
             var metered = supported ? _quotas?.Meter(request.Connection, key, clientId) : null;

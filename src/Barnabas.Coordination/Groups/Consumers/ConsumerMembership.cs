@@ -158,7 +158,7 @@ public sealed partial class ConsumerMembership
         {
             MemberId = member.Id,
             MemberEpoch = member.Epoch,
-            HeartbeatIntervalMs = HeartbeatPace.IntervalMs(group, member, _configuration.Consumer(group.Id), decision.NowMs),
+            HeartbeatIntervalMs = HeartbeatPace.IntervalMs(decision, origin, group, member, _configuration.Consumer(group.Id)),
             Assignment = sendsAll ? ToResponse(member.Assigned) : null,
         });
         return null;

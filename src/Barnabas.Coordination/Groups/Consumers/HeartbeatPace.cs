@@ -1,3 +1,5 @@
+using Barnabas.Coordination.Runtime;
+
 namespace Barnabas.Coordination.Groups.Consumers;
 
 /// <summary>
@@ -14,15 +16,31 @@ internal static class HeartbeatPace
     /// <summary>The interval grows by the time for which an owner is late, divided by this.</summary>
     private const int BackoffDivisor = 8;
 
+    /// <summary>The interval is at least the expected time of a response, multiplied by this.</summary>
+    private const int ResponseMargin = 2;
+
+    /// <summary>
+    /// The shortest interval that a member may get. librdkafka uses the interval as the timeout of its next heartbeat,
+    /// and only a response that arrives in time could raise it again.
+    /// </summary>
+    public static long ShortestMs(Decision decision, ClientOrigin origin)
+    {
+        // A heartbeat may wait for the commit in progress, and then for its own.
+        long responseMs = origin.RoundTripMs + (2 * decision.LatestCommitMs);
+        return Math.Max(ShortIntervalMs, ResponseMargin * responseMs);
+    }
+
+    /// <param name="decision">The decision about the heartbeat.</param>
+    /// <param name="origin">The sender of the heartbeat.</param>
     /// <param name="group">The group as it was recorded before the heartbeat.</param>
     /// <param name="member">The member after the heartbeat.</param>
     /// <param name="settings">The group's settings.</param>
-    /// <param name="nowMs">Milliseconds since the epoch.</param>
-    public static int IntervalMs(ConsumerGroup group, ConsumerMember member, ConsumerGroupSettings settings, long nowMs)
+    public static int IntervalMs(
+        Decision decision, ClientOrigin origin, ConsumerGroup group, ConsumerMember member, ConsumerGroupSettings settings)
     {
         int usualMs = settings.HeartbeatIntervalMs;
         bool hasNewTarget = member.Epoch > group.AssignmentEpoch;
-        long targetAgeMs = hasNewTarget ? 0 : nowMs - group.AssignmentTimestampMs;
+        long targetAgeMs = hasNewTarget ? 0 : decision.NowMs - group.AssignmentTimestampMs;
         if (targetAgeMs < 0)
         {
             // The wall clock was set back.
@@ -44,7 +62,7 @@ internal static class HeartbeatPace
             return usualMs;
         }
 
-        return (int)Math.Min(Math.Max(waitMs, ShortIntervalMs), usualMs);
+        return (int)Math.Min(Math.Max(waitMs, ShortestMs(decision, origin)), usualMs);
     }
 
     /// <summary>A static member that returns has the partitions of its former id.</summary>

@@ -152,7 +152,7 @@ internal sealed class ShareMembership
     private ShareGroupHeartbeatResponse Report(
         Decision decision, ClientOrigin origin, ShareGroupHeartbeatRequest request, ShareGroup group, ShareGroupSettings settings, ShareMember old)
     {
-        var (member, intervalMs) = _rebalance.Advance(decision, group, settings, old, old with
+        var (member, intervalMs) = _rebalance.Advance(decision, origin, group, settings, old, old with
         {
             RackId = request.RackId ?? old.RackId,
             ClientId = origin.ClientId,

@@ -12,11 +12,9 @@ namespace Barnabas.Coordination.Groups.Shares;
 /// </summary>
 internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash, GroupEvents events)
 {
-    /// <summary>The heartbeat interval while partitions are about to be assigned. With the usual one, the first record would wait for seconds.</summary>
-    private const int ShortIntervalMs = 100;
-
     /// <returns>The member as it is recorded, and the time until its next heartbeat.</returns>
-    public (ShareMember Member, int IntervalMs) Advance(Decision decision, ShareGroup group, ShareGroupSettings settings, ShareMember old, ShareMember updated)
+    public (ShareMember Member, int IntervalMs) Advance(
+        Decision decision, ClientOrigin origin, ShareGroup group, ShareGroupSettings settings, ShareMember old, ShareMember updated)
     {
         if (!updated.HasMetadataOf(old))
         {
@@ -27,7 +25,8 @@ internal sealed class ShareRebalance(ShareStateChanges state, MetadataHash hash,
         Step step = group.IsSettled && !hasOtherTopics
             ? new(group.AssignmentEpoch, group.TargetOf(updated.Id), HasNewEpoch: false, long.MaxValue)
             : Update(decision, group, settings, updated, hasOtherTopics);
-        return (Reconcile(decision, group.Id, updated, step), (int)Math.Min(Math.Max(step.WaitMs, ShortIntervalMs), settings.HeartbeatIntervalMs));
+        long waitMs = Math.Max(step.WaitMs, HeartbeatPace.ShortestMs(decision, origin));
+        return (Reconcile(decision, group.Id, updated, step), (int)Math.Min(waitMs, settings.HeartbeatIntervalMs));
     }
 
     /// <summary>Deletes a member's records and starts a new epoch without it.</summary>

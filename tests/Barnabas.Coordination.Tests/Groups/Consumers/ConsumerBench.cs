@@ -25,6 +25,8 @@ internal sealed class ConsumerBench
 
     public GroupBench Bench { get; } = new();
 
+    public long RoundTripMs { get; set; }
+
     public FakeGroupConfiguration Configuration => Bench.Configuration;
 
     /// <summary>The group, which must be one of consumers.</summary>
@@ -34,7 +36,7 @@ internal sealed class ConsumerBench
     {
         request.GroupId = request.GroupId.Length == 0 ? GroupId : request.GroupId;
         return Bench.Ask<ConsumerGroupHeartbeatResponse>((shard, decision, reply) =>
-            shard.Consumers.Heartbeat(decision, Origin with { ApiVersion = version }, request, reply));
+            shard.Consumers.Heartbeat(decision, Origin with { ApiVersion = version, RoundTripMs = RoundTripMs }, request, reply));
     }
 
     public ConsumerGroupHeartbeatResponse Join(string memberId, params string[] topics) => Send(JoinRequest(memberId, topics));

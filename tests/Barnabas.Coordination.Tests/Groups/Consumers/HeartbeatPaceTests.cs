@@ -24,6 +24,20 @@ public sealed class HeartbeatPaceTests
         Assert.Equal((3, UsualMs), (served.Assignment!.TopicPartitions.Single().Partitions.Count, served.HeartbeatIntervalMs));
     }
 
+    [Theory]
+    [InlineData(30, 10, 100)]
+    [InlineData(1300, 0, 2600)]
+    [InlineData(0, 700, 2800)]
+    [InlineData(2200, 700, UsualMs)]
+    public void Short_interval_leaves_time_for_the_response(int roundTripMs, int commitMs, int intervalMs)
+    {
+        _bench.Join("a", "foo");
+        _bench.RoundTripMs = roundTripMs;
+        _bench.Bench.LatestCommitMs = commitMs;
+
+        Assert.Equal(intervalMs, _bench.Join("b", "foo").HeartbeatIntervalMs);
+    }
+
     [Fact]
     public void New_member_comes_back_when_its_target_is_due()
     {

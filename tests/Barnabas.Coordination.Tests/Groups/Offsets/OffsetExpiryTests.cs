@@ -32,6 +32,19 @@ public sealed class OffsetExpiryTests
         _bench.CheckReplay(OffsetBench.Describe);
     }
 
+    /// <summary>Apache Kafka 3.9 writes no tombstone for a group that never had members.</summary>
+    [Fact]
+    public void Group_whose_offsets_were_deleted_without_it_goes_at_the_next_check()
+    {
+        _bench.Commit("g", "t", (0, 1));
+        _bench.ReplayFromLog(OffsetBench.Tombstone("g", "t", 0));
+        Assert.Single(_bench.Shard.Groups.All);
+
+        _bench.Advance(CheckMs);
+
+        Assert.Empty(_bench.Shard.Groups.All);
+    }
+
     [Fact]
     public void Offset_of_a_subscribed_topic_stays()
     {
