@@ -39,4 +39,18 @@ public static class SchemaDeserializers
         public static IAsyncDeserializer<T?> BySchema<T>(IEnumerable<Type>? types = null, JsonSerializerOptions? json = null)
             where T : class => new SchemaTypeChooser<T>([.. types ?? []], json);
     }
+
+    /// <summary>
+    /// Converts what a deserializer returns, such as an Avro record to a key that compares by value. The result takes the registry
+    /// from the consumer as <paramref name="source"/> does.
+    /// </summary>
+    /// <param name="source">Reads the bytes.</param>
+    /// <param name="map">Is not called for null, and must be thread-safe. If it throws, the record is unreadable.</param>
+    public static IAsyncDeserializer<TResult?> Map<T, TResult>(this IAsyncDeserializer<T?> source, Func<T, TResult> map)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(source);
+        ArgumentNullException.ThrowIfNull(map);
+        return new MappedDeserializer<T, TResult>(source, map);
+    }
 }

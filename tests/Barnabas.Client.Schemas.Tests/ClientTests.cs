@@ -1,10 +1,12 @@
 using System.Threading.Channels;
+using Avro.Generic;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Client.Serialization;
+using Barnabas.Client.Tables;
 using Barnabas.Testing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -198,6 +200,28 @@ public sealed class ClientTests(ClientTests.Cluster cluster) : IClassFixture<Cli
         await host.StartAsync();
         await Poll.UntilAsync("three attempts", Bound, () => _registry.Requests.Count(static request => request.Split('?')[0] == "GET /schemas/ids/1") >= 3);
         _registry.Failure = 0;
+    }
+
+    [Fact]
+    public async Task A_table_refuses_generic_records_as_keys_and_takes_what_they_are_mapped_to()
+    {
+        await using KafkaProducer<Order?, string?> producer =
+            new(new() { BootstrapServers = Servers, SchemaRegistry = _registry.Options, KeySerializer = Serializers.Avro<Order>() });
+        Order bob = new() { Customer = "bob", Amount = 3 };
+        foreach (var (key, value) in new (Order, string?)[] { (Ann, "old"), (bob, "deleted"), (Ann, "new"), (bob, null) })
+        {
+            await producer.SendAsync(new(_topic, key, value));
+        }
+
+        var keys = Deserializers.Avro<GenericRecord>();
+        var options = new ConsumerOptions { BootstrapServers = Servers, SchemaRegistry = _registry.Options, KeyDeserializer = keys };
+        await using var refused = new KafkaTable<GenericRecord, string>(_topic, options);
+        await using var mapped = new KafkaTable<(string, long), string>(
+            _topic, options with { KeyDeserializer = keys.Map(static key => ((string)key["customer"], (long)key["amount"])) });
+
+        Assert.Contains(".Map(", (await Assert.ThrowsAsync<KafkaException>(() => refused.WaitUntilReadyAsync().WaitAsync(Bound))).Message);
+        await mapped.WaitUntilReadyAsync().WaitAsync(Bound);
+        Assert.Equal((1, "new"), (mapped.Count, mapped[("ann", 3)]));
     }
 
     private KafkaProducer<string, Order?> Producer(SchemaRegistryOptions registry) =>

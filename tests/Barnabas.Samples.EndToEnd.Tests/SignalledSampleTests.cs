@@ -1,4 +1,5 @@
 using Barnabas.Samples.Tests;
+using Barnabas.Samples.Tests.Compilation;
 
 namespace Barnabas.Samples.EndToEnd.Tests;
 
@@ -60,6 +61,34 @@ public sealed class SignalledSampleTests(SampleCluster cluster) : IClassFixture<
 
         Assert.Equal("assigned-0, assigned-1, assigned-2", (await process.NextAsync())[0]);
         Assert.Empty(await process.EndAsync(Signal.SendInterrupt));
+    }
+
+    [Fact]
+    public async Task A_host_that_waits_for_a_table_ends_normally_at_a_signal_and_starts_no_service()
+    {
+        const string Program = """
+            using Microsoft.Extensions.DependencyInjection;
+            using Microsoft.Extensions.Hosting;
+
+            var builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddHostedService<Service>();
+            builder.Services.AddKafkaTable<string, string>("missing", options => options with { BootstrapServers = args[0] });
+            await builder.Build().RunAsync();
+
+            sealed class Service : IHostedLifecycleService
+            {
+                public Task StartingAsync(CancellationToken cancellation) => Console.Out.WriteLineAsync("starting");
+                public Task StartAsync(CancellationToken cancellation) => Console.Out.WriteLineAsync("started");
+                public Task StartedAsync(CancellationToken cancellation) => Task.CompletedTask;
+                public Task StoppingAsync(CancellationToken cancellation) => Task.CompletedTask;
+                public Task StopAsync(CancellationToken cancellation) => Task.CompletedTask;
+                public Task StoppedAsync(CancellationToken cancellation) => Task.CompletedTask;
+            }
+            """;
+        await using var process = new SampleProcess("Waiting", ProgramCompiler.Compile("Waiting", ("Waiting.cs", Program)), cluster.Servers);
+        Assert.Equal(["starting"], await process.NextAsync());
+
+        Assert.Empty(await process.EndAsync(Signal.SendTerminate));
     }
 
     [Fact]

@@ -65,8 +65,8 @@ public static class KafkaTableServiceExtensions
             KafkaTableOptions chosen = options ?? new KafkaTableOptions();
             services.AddKeyedSingleton(serviceKey, (provider, _) =>
                 new KafkaTable<TKey, TValue>(topic, configure(provider, ClientDefaults.Consumer(provider, section, serviceKey)), chosen));
-            return services.AddSingleton<IHostedService>(provider =>
-                TableService.Of(provider.GetRequiredKeyedService<KafkaTable<TKey, TValue>>(serviceKey), chosen));
+            return services.AddSingleton<IHostedService>(provider => TableService.Of(
+                provider.GetRequiredKeyedService<KafkaTable<TKey, TValue>>(serviceKey), chosen, provider.GetService<IHostApplicationLifetime>()));
         }
     }
 

@@ -6,16 +6,23 @@ namespace Barnabas.Client.Hosting.Tables;
 
 /// <summary>Holds up the host's start until a table is ready, and stops the host if the table fails. The table runs by itself.</summary>
 internal sealed class TableService(
-    string topic, Func<KafkaTableStatus> status, Func<CancellationToken, Task> delayStart, Task<KafkaException?> stopped)
+    string topic,
+    Func<KafkaTableStatus> status,
+    Func<CancellationToken, Task> delayStart,
+    Task<KafkaException?> stopped,
+    IHostApplicationLifetime? lifetime)
     : BackgroundService, IHostedLifecycleService
 {
     public string Topic => topic;
 
     public KafkaTableStatus Status => status();
 
-    public static TableService Of<TKey, TValue>(KafkaTable<TKey, TValue> table, KafkaTableOptions options)
-        where TKey : notnull =>
-        new(table.Topic, () => table.Status, options.DelaysHostStart ? table.WaitUntilReadyAsync : static _ => Task.CompletedTask, table.Stopped);
+    public static TableService Of<TKey, TValue>(KafkaTable<TKey, TValue> table, KafkaTableOptions options, IHostApplicationLifetime? lifetime)
+        where TKey : notnull
+    {
+        Func<CancellationToken, Task> delayStart = options.DelaysHostStart ? table.WaitUntilReadyAsync : static _ => Task.CompletedTask;
+        return new TableService(table.Topic, () => table.Status, delayStart, table.Stopped, lifetime);
+    }
 
     /// <summary>Precedes the start of every service, also of those that were registered earlier, and of a web server.</summary>
     public async Task StartingAsync(CancellationToken cancellationToken)
@@ -26,7 +33,14 @@ internal sealed class TableService(
         }
         catch (OperationCanceledException cancelled)
         {
-            throw new OperationCanceledException($"The host's start was cancelled or has timed out. {Status.Problem}", cancelled, cancellationToken);
+            var explained = new OperationCanceledException(
+                $"The host's start was cancelled or has timed out. {Status.Problem}", cancelled, cancellationToken);
+            if (lifetime?.ApplicationStopping.IsCancellationRequested == true)
+            {
+                ExitIfUnhandled(explained);
+            }
+
+            throw explained;
         }
     }
 
@@ -46,4 +60,19 @@ internal sealed class TableService(
             throw failure.Told($"The table of {topic} has failed: {failure.Message}");
         }
     }
+
+    /// <summary>
+    /// Only an exception keeps the host from starting its services without the table, and <c>RunAsync</c> passes that exception on.
+    /// But a stop that was asked for, as by SIGTERM, is no crash.
+    /// </summary>
+    private static void ExitIfUnhandled(Exception cancellation) => AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
+    {
+        bool isOnlyCancelled = crash.ExceptionObject is AggregateException { InnerExceptions: var all }
+            ? all.Contains(cancellation) && all.All(static one => one is OperationCanceledException)
+            : crash.ExceptionObject == cancellation;
+        if (isOnlyCancelled)
+        {
+            Environment.Exit(Environment.ExitCode);
+        }
+    };
 }

@@ -113,16 +113,24 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
                 $"The table of {Topic} cannot wait for {sent}: it needs a record that this topic has acknowledged.", nameof(sent));
         }
 
-        try
-        {
-            await _state.WaitForAsync(sent, TimeSpan.FromMilliseconds(_consumer.DefaultApiTimeoutMs), cancellation).ConfigureAwait(false);
-        }
-        catch (TimeoutException timeout)
-        {
-            throw new KafkaTimeoutException(
-                $"The table of {Topic} has not read {sent} after {_consumer.DefaultApiTimeoutMs} ms: {_state.Delay}.", timeout);
-        }
+        await WaitAsync(sent, cancellation).ConfigureAwait(false);
     }
+
+    /// <summary>
+    /// Waits until look-ups show every record that was committed before this call, whoever wrote it. It asks the brokers for the
+    /// topic's ends, so it also waits for the transactions that are open. Concurrent calls share their requests.
+    /// </summary>
+    /// <exception cref="KafkaTimeoutException"><c>default.api.timeout.ms</c> has passed.</exception>
+    /// <exception cref="KafkaException">The table has failed.</exception>
+    public Task WaitUntilCurrentAsync(CancellationToken cancellation = default) => WaitAsync(null, cancellation);
+
+    /// <summary>
+    /// Returns the keys whose tombstone hides a value in another partition, or that have gone back to such a value, each with the
+    /// partitions that have its records. Send a tombstone to each of these, and then write the key again if it should have a value.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The table is not ready.</exception>
+    /// <exception cref="KafkaException">The table has failed.</exception>
+    public IReadOnlyDictionary<TKey, IReadOnlyList<int>> GetConflicts() => _state.GetConflicts();
 
     /// <summary>
     /// Returns a change for every key that the table has once it is ready, and then the later changes, until the table is
@@ -157,4 +165,18 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
 
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => Blocking.Dispose(this);
+
+    private async Task WaitAsync(RecordMetadata? sent, CancellationToken cancellation)
+    {
+        try
+        {
+            await _state.WaitForAsync(sent, TimeSpan.FromMilliseconds(_consumer.DefaultApiTimeoutMs), cancellation).ConfigureAwait(false);
+        }
+        catch (TimeoutException timeout)
+        {
+            string goal = sent is null ? "caught up" : $"read {sent}";
+            throw new KafkaTimeoutException(
+                $"The table of {Topic} has not {goal} after {_consumer.DefaultApiTimeoutMs} ms: {_state.Delay}.", timeout);
+        }
+    }
 }

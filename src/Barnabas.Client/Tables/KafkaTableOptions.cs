@@ -18,7 +18,7 @@ public sealed record KafkaTableOptions
 
     /// <summary>
     /// The time for filling a topic that was deleted and created again. The table keeps its old content until the new topic has
-    /// as many keys, or this time has passed.
+    /// as many keys, or this time has passed. If only the old topic was compacted, the table waits for all its keys, without a limit.
     /// </summary>
     public TimeSpan RefillTime { get; init; } = TimeSpan.FromMinutes(1);
 

@@ -21,8 +21,8 @@ public sealed record KafkaTableStatus
     public int UnreadableRecords { get; init; }
 
     /// <summary>
-    /// A sentence for operators if the table is not ready, is stale, reloads, has unreadable records or is nearly full;
-    /// null if all is well.
+    /// A sentence for operators if the table is not ready, is stale, reloads, has unreadable records, is nearly full, or has
+    /// <see cref="KafkaTable{TKey, TValue}.GetConflicts">conflicts</see>; null if all is well.
     /// </summary>
     public string? Problem { get; init; }
 

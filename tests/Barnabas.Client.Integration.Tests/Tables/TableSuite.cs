@@ -1,4 +1,5 @@
 using System.Text;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Integration.Tests.Targets;
@@ -157,6 +158,102 @@ public abstract class TableSuite(TargetCluster target) : ClusterSuite(target)
     }
 
     [Fact]
+    public async Task A_tombstone_that_hides_a_value_and_a_value_that_has_returned_are_problems_until_they_are_repaired()
+    {
+        string topic = await CreateCompactedAsync(2);
+        await using var running = await LoadAsync<string, string>(topic);
+        await using var producer = Producer<string, string?>();
+        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        Task SendAsync(int partition, int age, string key, string? value) => producer.SendAsync(new(topic, partition, now - age, key, value), Token);
+        await Task.WhenAll(SendAsync(0, 20, "deleted", "old"), SendAsync(0, 20, "returned", "old"), SendAsync(1, 10, "returned", "9"));
+        await running.WaitUntilCurrentAsync(Token);
+        Assert.Null(running.Status.Problem);
+
+        await SendAsync(1, 10, "deleted", null);
+        await running.WaitUntilCurrentAsync(Token);
+        Assert.Matches("has 1 key .*'deleted' has a value in partition 0 at offset 0 and a tombstone in partition 1", running.Status.Problem);
+        await SendAsync(1, 30, "returned", "10");
+        await running.WaitUntilCurrentAsync(Token);
+        await using var fresh = await LoadAsync<string, string>(topic);
+        Assert.All([running, fresh], static table => Assert.Contains("has 2 keys", table.Status.Problem));
+
+        foreach (var (key, partitions) in fresh.GetConflicts())
+        {
+            await Task.WhenAll(partitions.Select(partition => SendAsync(partition, 5, key, null)));
+        }
+
+        await SendAsync(1, 0, "returned", "10");
+        await Task.WhenAll(running.WaitUntilCurrentAsync(Token), fresh.WaitUntilCurrentAsync(Token));
+        Assert.All([running, fresh], static table => Assert.Equal((null, "10"), (table.Status.Problem, Assert.Single(table).Value)));
+    }
+
+    [Fact]
+    public async Task A_wait_for_the_present_covers_the_writes_of_others_and_the_transactions_that_are_open()
+    {
+        string topic = await CreateCompactedAsync(2);
+        await using var table = await LoadAsync<string, string>(topic);
+        await using var producer = Producer<string, string>(new() { TransactionalId = NewName("table") });
+        await producer.InitTransactionsAsync(Token);
+        var open = producer.BeginTransaction();
+        await producer.SendAsync(new(topic, "a", "in the transaction"), Token);
+        await WriteAsync(topic, ("a", "behind the transaction"));
+
+        Task current = table.WaitUntilCurrentAsync(Token);
+        await using var impatient = Table<string, string>(topic, consumer: new() { DefaultApiTimeoutMs = 300 });
+        Assert.Contains("has not caught up", (await Assert.ThrowsAsync<KafkaTimeoutException>(() => impatient.WaitUntilCurrentAsync(Token))).Message);
+        Assert.False(current.IsCompleted);
+        await open.CommitAsync(Token);
+
+        await current;
+        Assert.Equal("behind the transaction", table["a"]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_topic_that_is_no_longer_compacted_replaces_the_content_once_it_is_compacted_or_has_all_keys(bool isAccepted)
+    {
+        string topic = await CreateCompactedAsync();
+        await WriteAsync(topic, ("a", "old"), ("b", "old"));
+        await using var table = await LoadAsync<string, string>(topic, new() { RefillTime = TimeSpan.Zero });
+        await RecreateAsync(topic, "delete");
+
+        Task shown = table.WaitForAsync(await WriteAsync(topic, ("a", "new"), ("c", "new")), Token);
+        await EventuallyAsync(() => Check(() => Assert.Matches("barnabas undo.*cleanup.policy=compact", table.Status.Problem ?? "")));
+        Assert.Equal(["old", "old"], table.Values);
+
+        if (isAccepted)
+        {
+            (await Admin.IncrementalAlterConfigsAsync(
+                new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
+                {
+                    [ConfigResource.Topic(topic)] = [ConfigAlteration.Set("cleanup.policy", Compact)],
+                },
+                cancellation: Token)).EnsureSuccess();
+        }
+        else
+        {
+            await WriteAsync(topic, ("b", "new"));
+        }
+
+        await shown;
+        Assert.Equal(Enumerable.Repeat("new", isAccepted ? 2 : 3), table.Values);
+    }
+
+    [Fact]
+    public async Task A_json_null_is_unreadable_unless_the_type_says_that_it_may_be_null()
+    {
+        string topic = await CreateCompactedAsync();
+        await WriteAsync(topic, ("a", "null"));
+        await using var lists = Table<string, int[]>(topic, consumer: new() { ValueDeserializer = Deserializers.Json<int[]>() });
+        await using var numbers = Table<string, int?>(topic, consumer: new() { ValueDeserializer = Deserializers.Json<int?>() });
+        await Task.WhenAll(lists.WaitUntilCurrentAsync(Token), numbers.WaitUntilCurrentAsync(Token));
+
+        Assert.Contains("JSON's null", Assert.Throws<RecordDeserializationException>(() => lists["a"]).InnerException!.Message);
+        Assert.Null(numbers["a"]);
+    }
+
+    [Fact]
     public async Task A_topic_that_is_created_again_replaces_the_content_only_once_it_is_filled()
     {
         string topic = await CreateCompactedAsync();
@@ -212,6 +309,7 @@ public abstract class TableSuite(TargetCluster target) : ClusterSuite(target)
 
         KafkaException failure = await Assert.ThrowsAsync<KafkaException>(() => table.WaitForAsync(sent, Token));
         Assert.Contains("more than the table's limit of 1000 bytes. Raise KafkaTableOptions.MaxBytes", failure.Message);
+        Assert.Contains("deleting keys helps only once compaction", failure.Message);
         Assert.Equal(failure.Message, Assert.Throws<KafkaException>(() => table.ContainsKey("0")).Message);
         Assert.True(table.Status is { IsReady: false, Error: not null });
     }
@@ -230,13 +328,13 @@ public abstract class TableSuite(TargetCluster target) : ClusterSuite(target)
 
     private Task<string> CreateCompactedAsync(int partitions = 1) => CreateTopicAsync("table", partitions, ("cleanup.policy", Compact));
 
-    private async Task RecreateAsync(string topic)
+    private async Task RecreateAsync(string topic, string policy = Compact)
     {
         async Task<Guid> IdAsync() => (await Admin.DescribeTopicsAsync([topic], cancellation: Token))[topic].Value.Id;
         Guid old = await IdAsync();
         (await Admin.DeleteTopicsAsync([topic], cancellation: Token)).EnsureSuccess();
         var again = new NewTopic(topic, 1, 1);
-        again = again with { Configs = again.Configs.Add("cleanup.policy", Compact) };
+        again = again with { Configs = again.Configs.Add("cleanup.policy", policy) };
         await EventuallyAsync(async () => (await Admin.CreateTopicsAsync([again], cancellation: Token)).EnsureSuccess());
         await EventuallyAsync(async () => Assert.NotEqual(old, await IdAsync()));
     }

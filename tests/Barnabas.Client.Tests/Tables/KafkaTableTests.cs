@@ -1,11 +1,14 @@
 using System.Text;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Client.Serialization;
 using Barnabas.Client.Tables;
+using Barnabas.Client.Tables.Reading;
+using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
@@ -58,6 +61,56 @@ public sealed class KafkaTableTests
         await _log.LineAsync("behind for longer than delete.retention.ms");
         await Poll.UntilAsync("the table has reloaded", Bound, () => !ReferenceEquals(before, table["a"]) && table.Status.Problem is null);
         Assert.Contains(_log.Texts, static text => text.Contains("Allow the client DescribeConfigs"));
+    }
+
+    [Fact]
+    public async Task A_new_topic_in_a_cluster_with_another_id_replaces_the_content_only_once_it_is_filled()
+    {
+        await using FakeCluster empty = Fake("another");
+
+        // Fakes number their topics alike, and the same id would mean a restored cluster.
+        empty.RemoveTopic(Topic);
+        empty.AddTopic(Topic);
+        await WriteAsync(empty, "a", "new");
+        FakeCluster lost = Fake();
+        var dialer = new SwitchedDialer { Target = lost.Dialer };
+        await using var table = new KafkaTable<string, string>(
+            Topic, OptionsFor(lost) with { Dialer = dialer }, new() { RefillTime = TimeSpan.MaxValue });
+        await using (lost)
+        {
+            await Task.WhenAll(WriteAsync(lost, "a", "old"), WriteAsync(lost, "b", "old"));
+            await table.WaitUntilCurrentAsync();
+        }
+
+        dialer.Target = empty.Dialer;
+
+        await Poll.UntilAsync("the table has read the new topic", Bound, () =>
+            table.Count < 2 || table.Status.Problem?.Contains("fewer keys than the old one") == true);
+        Assert.Equal(["old", "old"], table.Values);
+        await table.WaitForAsync(await WriteAsync(empty, "b", "new"));
+        Assert.Equal(["new", "new"], table.Values);
+    }
+
+    [Fact]
+    public async Task A_table_that_runs_out_of_memory_says_what_to_do()
+    {
+        await using FakeCluster fake = Fake();
+        await WriteAsync(fake, "{}", "1");
+        await using var table = new KafkaTable<HugeKey, string>(Topic, OptionsFor(fake) with { KeyDeserializer = Deserializers.Json<HugeKey>() });
+
+        await Poll.UntilAsync("the advice", Bound, () => table.Status.Problem?.Contains("Give the process more memory, or keep the data") == true);
+        Assert.Contains("MaxBytes counts serialized bytes", table.Status.Error!.Message);
+    }
+
+    [Fact]
+    public void A_table_that_grows_warns_once_the_heap_is_nearly_full()
+    {
+        var warnings = new TableWarnings(Topic, TimeProvider.System, _log.CreateLogger("table"));
+
+        warnings.OnGrown(tableBytes: 30, heapBytes: 70, maxHeapBytes: 100);
+        warnings.OnGrown(tableBytes: 40, heapBytes: 80, maxHeapBytes: 100);
+
+        Assert.Contains("has grown to 40 bytes, and the process uses 80 of the 100 bytes", Assert.Single(_log.Texts));
     }
 
     [Fact]
@@ -171,9 +224,9 @@ public sealed class KafkaTableTests
     }
 
     /// <summary>Refuses to describe the topic's settings.</summary>
-    private static FakeCluster Fake()
+    private static FakeCluster Fake(string clusterId = "cluster")
     {
-        var fake = new FakeCluster(TimeProvider.System, brokers: 2);
+        var fake = new FakeCluster(TimeProvider.System, brokers: 2) { ClusterId = clusterId };
         fake.AddTopic(Topic);
         foreach (FakeBroker broker in fake.Brokers)
         {
@@ -211,6 +264,19 @@ public sealed class KafkaTableTests
 
             return Text.Length;
         }
+    }
+
+    private sealed record HugeKey
+    {
+        public override int GetHashCode() => new byte[int.MaxValue].Length;
+    }
+
+    private sealed class SwitchedDialer : IBrokerDialer
+    {
+        public volatile IBrokerDialer? Target;
+
+        public Task<KafkaConnection> ConnectAsync(string host, int port, KafkaConnectionOptions options, CancellationToken cancellation) =>
+            Target!.ConnectAsync(host, port, options, cancellation);
     }
 
     private sealed class BlockingKeys : IDeserializer<BlockingKey>

@@ -32,13 +32,15 @@ public sealed class TableContentTests
         }
 
         await AssertFollowsFromAsync(log);
+        Assert.Equal(ConflictsOf(log), _content.Conflicts.Select(static versions => versions[0].Key).Order());
         _content.ForgetTombstones(beforeMs: 1);
         Assert.Equal(Latest(log), _content.Rows.ToDictionary(static row => row.Key, static row => row.Value));
+        Assert.Equal(ConflictsOf(log), _content.Conflicts.Select(static versions => versions[0].Key).Order());
         Assert.Equal(0, _content.TombstoneBytes);
 
         _content.Trim([600, 600, 600], nowMs: 1);
         await AssertFollowsFromAsync([]);
-        Assert.Equal((0, 0), (_content.Bytes, _content.SplitKeys));
+        Assert.Equal((0, 0, 0), (_content.Bytes, _content.SplitKeys, _content.ConflictCount));
 
         async Task AssertFollowsFromAsync(Row[] rows)
         {
@@ -66,7 +68,10 @@ public sealed class TableContentTests
         Assert.Null(_content.Find(1));
 
         _content.Trim([0, 1], nowMs: 0);
-        Assert.Equal(0, _content.Find(1)!.Partition);
+        Assert.Equal((0, 1), (_content.Find(1)!.Partition, _content.ConflictCount));
+
+        _content.Apply(RowOf(key: 1, partition: 0, offset: 1, timestamp: 3), nowMs: 0);
+        Assert.Equal(0, _content.ConflictCount);
     }
 
     [Fact]
@@ -121,6 +126,17 @@ public sealed class TableContentTests
         .GroupBy(static row => row.Key, static (_, rows) => rows.OrderBy(static row => row.Timestamp).ThenBy(static row => row.Partition).Last())
         .Where(static row => !row.IsTombstone)
         .ToDictionary(static row => row.Key, static row => row.Value);
+
+    /// <summary>A tombstone wins over a partition's last value, or a value wins although another partition has had a later record.</summary>
+    private static IEnumerable<int> ConflictsOf(Row[] log) =>
+        from rows in log.GroupBy(static row => row.Key)
+        let lasts = rows.GroupBy(static row => row.Partition, static (_, partition) => partition.Last())
+        let winner = lasts.MaxBy(static row => (row.Timestamp, row.Partition))
+        where winner.IsTombstone
+            ? lasts.Any(static row => !row.IsTombstone)
+            : rows.Any(row => row.Partition != winner.Partition && (row.Timestamp, row.Partition).CompareTo((winner.Timestamp, winner.Partition)) > 0)
+        orderby rows.Key
+        select rows.Key;
 
     private static Row RowOf(int key, int partition, int offset, long timestamp, bool isTombstone = false) =>
         new() { Key = key, Value = offset, Partition = partition, Offset = offset, Timestamp = timestamp, Size = 1 + offset, IsTombstone = isTombstone };

@@ -14,6 +14,7 @@ internal sealed class PriceTopic(KafkaCluster kafka, Random random)
     public const string Name = "prices";
     public const string Unreadable = "unreadable";
     public const string Aborted = "aborted";
+    public const string Compacted = "compact,delete";
     public const int RetentionMs = 600_000;
 
     /// <summary>The keys that are never deleted.</summary>
@@ -27,14 +28,14 @@ internal sealed class PriceTopic(KafkaCluster kafka, Random random)
     public TopicPartition[] All => [.. Enumerable.Range(0, Partitions).Select(static partition => new TopicPartition(Name, partition))];
 
     /// <summary>Two replicas of which one suffices, so that an unclean election is possible while a majority of the nodes runs.</summary>
-    public async Task CreateAsync()
+    public async Task CreateAsync(string policy = Compacted)
     {
         Partitions = random.Next(1, 4);
         _written.Clear();
         var topic = new NewTopic(Name, Partitions, 2);
         Dictionary<string, string> settings = new()
         {
-            ["cleanup.policy"] = "compact,delete",
+            ["cleanup.policy"] = policy,
             ["min.insync.replicas"] = "1",
             ["segment.ms"] = "200",
             ["min.cleanable.dirty.ratio"] = "0",
@@ -49,10 +50,12 @@ internal sealed class PriceTopic(KafkaCluster kafka, Random random)
         (await kafka.Admin.CreatePartitionsAsync(new Dictionary<string, NewPartitions> { [Name] = new(Partitions) })).EnsureSuccess();
     }
 
-    public async Task KeepTombstonesAsync(int ms) => (await kafka.Admin.IncrementalAlterConfigsAsync(
+    public Task KeepTombstonesAsync(int ms) => SetAsync("delete.retention.ms", $"{ms}");
+
+    public async Task SetAsync(string key, string value) => (await kafka.Admin.IncrementalAlterConfigsAsync(
         new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
         {
-            [ConfigResource.Topic(Name)] = [ConfigAlteration.Set("delete.retention.ms", $"{ms}")],
+            [ConfigResource.Topic(Name)] = [ConfigAlteration.Set(key, value)],
         })).EnsureSuccess();
 
     /// <summary>Random values, tombstones and unreadable values.</summary>
@@ -84,12 +87,18 @@ internal sealed class PriceTopic(KafkaCluster kafka, Random random)
             _written.Add((key, home));
             foreach (int target in Enumerable.Range(0, Partitions).Where(one => one == home || (value is null && _written.Contains((key, one)))))
             {
-                _timestamp = Math.Max(_timestamp + 1, kafka.Time.GetUtcNow().ToUnixTimeMilliseconds());
-                sends.Add(producer.SendAsync(new(Name, target, _timestamp, key, value)));
+                sends.Add(producer.SendAsync(new(Name, target, NextTimestamp(), key, value)));
             }
         }
 
         return Task.WhenAll(sends);
+    }
+
+    /// <summary>Deletes a key in only one partition, as a writer with another partitioner does.</summary>
+    public async Task DeleteInAsync(string key, int partition)
+    {
+        await using KafkaProducer<string, string?> producer = kafka.CreateProducer<string, string?>(new() { MetadataMaxAgeMs = 200 });
+        await producer.SendAsync(new(Name, partition, NextTimestamp(), key, null));
     }
 
     public async Task<IReadOnlyDictionary<TopicPartition, long>> EndsAsync()
@@ -123,4 +132,10 @@ internal sealed class PriceTopic(KafkaCluster kafka, Random random)
         .GroupBy(static record => record.Key, static (_, records) => records.MaxBy(static record => record.Timestamp)!)
         .Where(static record => record.Value is not null)
         .ToDictionary(static record => record.Key, static record => record.Value!);
+
+    private long NextTimestamp()
+    {
+        _timestamp = Math.Max(_timestamp + 1, kafka.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        return _timestamp;
+    }
 }

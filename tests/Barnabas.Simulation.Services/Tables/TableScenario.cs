@@ -47,6 +47,7 @@ internal sealed class TableScenario(int seed, int slowdown, TextWriter trace) : 
             await RunAsync(step);
             await CompareAsync();
             await WriteAndWaitAsync();
+            await CatchUpAsync();
 
             // One table lives through all steps, and the other through one.
             await _observers[1].DisposeAsync();
@@ -75,6 +76,8 @@ internal sealed class TableScenario(int seed, int slowdown, TextWriter trace) : 
         TableStep.Grow => GrowAsync(),
         TableStep.DeleteRecords => DeleteRecordsAsync(),
         TableStep.Recreate => RecreateAsync(),
+        TableStep.Mistake => MistakeAsync(),
+        TableStep.Repartition => RepartitionAsync(),
         TableStep.Compact => CompactAsync(),
         TableStep.Truncate => TruncateAsync(),
         _ => throw new ArgumentOutOfRangeException(nameof(step)),
@@ -129,6 +132,44 @@ internal sealed class TableScenario(int seed, int slowdown, TextWriter trace) : 
             ? null
             : "a table does not wait for the new topic to fill");
         await _topic.WriteAsync(PermanentKeys);
+    }
+
+    /// <summary>The new topic has more keys than the old one, but is not compacted, and lacks the permanent keys.</summary>
+    private async Task MistakeAsync()
+    {
+        int keys = (await _topic.ContentAsync()).Count;
+        (await _kafka.Admin.DeleteTopicsAsync([PriceTopic.Name])).EnsureSuccess();
+        await _topic.CreateAsync(policy: "delete");
+        await _topic.WriteAsync(Enumerable.Range(0, keys + 1).Select(static key => ($"key {key}", (string?)"mistaken")));
+        await UntilAsync(() => _observers.TrueForAll(static one => one.Table.Status.Problem?.Contains("barnabas undo") == true)
+            ? null
+            : "a table does not report that the new topic is not compacted");
+        await _topic.WriteAsync(PermanentKeys);
+        await _topic.SetAsync("cleanup.policy", PriceTopic.Compacted);
+    }
+
+    /// <summary>Keys are deleted in other partitions than they were written to. A running and a new table name them for the repair.</summary>
+    private async Task RepartitionAsync()
+    {
+        await _topic.GrowAsync();
+        string[] keys = [.. Enumerable.Range(0, _random.Next(1, 6)).Select(static key => $"moved {key}")];
+        foreach (string key in keys)
+        {
+            int home = _random.Next(_topic.Partitions);
+            await _topic.WriteAsync([(key, "hidden")], home);
+            await _topic.DeleteInAsync(key, (home + _random.Next(1, _topic.Partitions)) % _topic.Partitions);
+        }
+
+        await _observers[1].DisposeAsync();
+        _observers[1] = Observe();
+        await CheckConflictsAsync(keys);
+        foreach (var (key, partitions) in _observers[_random.Next(2)].Table.GetConflicts())
+        {
+            foreach (int partition in partitions)
+            {
+                await _topic.DeleteInAsync(key, partition);
+            }
+        }
     }
 
     /// <summary>Tombstones come and go while the tables are stalled, for what is more than the retention on their clocks.</summary>
@@ -196,6 +237,29 @@ internal sealed class TableScenario(int seed, int slowdown, TextWriter trace) : 
             }
         }
     }
+
+    /// <summary>The tables do not know what was written.</summary>
+    private async Task CatchUpAsync()
+    {
+        string value = $"{_random.Next()}";
+        await _topic.WriteAsync([.. _topic.Draft(50), ("awaited", value)]);
+        await CheckConflictsAsync([]);
+        if (_observers.Exists(observer => observer.Table.GetValueOrDefault("awaited") != value))
+        {
+            throw new BrokenRuleException("a table lacks an earlier record after catching up");
+        }
+    }
+
+    private Task CheckConflictsAsync(string[] expected) => Task.WhenAll(_observers.Select(async observer =>
+    {
+        await observer.Table.WaitUntilCurrentAsync();
+        string[] found = [.. observer.Table.GetConflicts().Keys.Order()];
+        if (!found.SequenceEqual(expected) || (found.Length > 0 && observer.Table.Status.Problem is null))
+        {
+            throw new BrokenRuleException(
+                $"a table has the conflicts [{string.Join(", ", found)}] instead of [{string.Join(", ", expected)}], or reports no problem");
+        }
+    }));
 
     private async Task CompareAsync()
     {

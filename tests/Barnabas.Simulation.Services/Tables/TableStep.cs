@@ -8,6 +8,8 @@ internal enum TableStep
     Grow,
     DeleteRecords,
     Recreate,
+    Mistake,
+    Repartition,
     Compact,
     Truncate,
 }

@@ -2,7 +2,7 @@ using Barnabas.Client.Errors;
 
 namespace Barnabas.Client.Tables.Content;
 
-/// <summary>What a table keeps of a record. Immutable, so that readers need no lock.</summary>
+/// <summary>What a table keeps of a record. Only the writer uses what can change, so readers need no lock.</summary>
 internal sealed class Row<TKey, TValue>
 {
     public required TKey Key { get; init; }
@@ -22,6 +22,12 @@ internal sealed class Row<TKey, TValue>
     public bool IsTombstone { get; init; }
 
     public RecordDeserializationException? Failure { get; init; }
+
+    /// <summary>The latest timestamp among the key's records in this partition, up to this one.</summary>
+    public long PeakTimestamp { get; set; }
+
+    /// <summary>Whether another partition has had a later record of the key, even if that record is gone.</summary>
+    public bool IsOutdated { get; set; }
 
     /// <summary>Each caller gets an exception of its own, because throwing changes it.</summary>
     public TValue Read() => Failure is null ? Value : throw CopyOfFailure()!;

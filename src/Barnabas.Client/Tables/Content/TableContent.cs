@@ -18,6 +18,8 @@ internal sealed class TableContent<TKey, TValue>
     /// <summary>The last record in each partition, only for the keys that occur in several.</summary>
     private readonly Dictionary<TKey, Row<TKey, TValue>[]> _split = new(KeyComparer.Of<TKey>());
 
+    private readonly HashSet<TKey> _conflicts = new(KeyComparer.Of<TKey>());
+
     private readonly Dictionary<byte[], Row<TKey, TValue>> _unreadableKeys = new(KeyComparer.Of<byte[]>());
 
     /// <summary>A tombstone stays in the index for a while, because an older value may still come from another partition.</summary>
@@ -43,6 +45,14 @@ internal sealed class TableContent<TKey, TValue>
 
     public int SplitKeys => _split.Count;
 
+    public int ConflictCount => _conflicts.Count;
+
+    /// <summary>
+    /// The last record in each partition of the keys whose tombstone hides a value in another partition, or that have gone back
+    /// to an outdated value. What a table has for such a key depends on how far compaction has come.
+    /// </summary>
+    public IEnumerable<Row<TKey, TValue>[]> Conflicts => _conflicts.Select(key => VersionsOf(_index.Find(key, _index.HashOf(key))!));
+
     public Row<TKey, TValue>? Find(TKey key)
     {
         // Unoptimized code would box a struct to compare it with null.
@@ -60,12 +70,22 @@ internal sealed class TableContent<TKey, TValue>
         Row<TKey, TValue>? old = _index.Find(row.Key, hash);
         if (old is null || (old.Partition == row.Partition && (_split.Count == 0 || !_split.ContainsKey(row.Key))))
         {
+            row.PeakTimestamp = PeakOf(row, old);
             Bytes += SizeOf(row) - SizeOf(old);
+            if (old is { IsOutdated: true })
+            {
+                _conflicts.Remove(row.Key);
+            }
+
             Show(row.Key, hash, old, row);
         }
         else
         {
-            Replace(old, [.. VersionsOf(old).Where(version => version.Partition != row.Partition), row]);
+            Row<TKey, TValue>[] before = VersionsOf(old);
+            row.PeakTimestamp = PeakOf(row, Array.Find(before, version => version.Partition == row.Partition));
+            Row<TKey, TValue>[] versions = [.. before.Where(version => version.Partition != row.Partition), row];
+            MarkOutdated(versions);
+            Replace(old, versions);
         }
 
         KeepIfTombstone(row, nowMs);
@@ -165,6 +185,19 @@ internal sealed class TableContent<TKey, TValue>
 
     private static long SizeOf(Row<TKey, TValue>? row) => Visible(row)?.Size ?? 0;
 
+    private static long PeakOf(Row<TKey, TValue> row, Row<TKey, TValue>? previous) =>
+        Math.Max(row.Timestamp, previous?.PeakTimestamp ?? long.MinValue);
+
+    /// <summary>Compares with the peaks, so that the order in which the partitions are read does not matter.</summary>
+    private static void MarkOutdated(Row<TKey, TValue>[] versions)
+    {
+        foreach (Row<TKey, TValue> version in versions)
+        {
+            version.IsOutdated |= Array.Exists(versions, other =>
+                other != version && (other.PeakTimestamp, other.Partition).CompareTo((version.Timestamp, version.Partition)) > 0);
+        }
+    }
+
     private bool IsDeleted(Row<TKey, TValue> row) => row.Partition < _starts.Length && row.Offset < _starts[row.Partition];
 
     private Row<TKey, TValue>[] VersionsOf(Row<TKey, TValue> latest) => _split.GetValueOrDefault(latest.Key) ?? [latest];
@@ -192,6 +225,15 @@ internal sealed class TableContent<TKey, TValue>
         }
 
         Row<TKey, TValue>? latest = versions.MaxBy(static version => (version.Timestamp, version.Partition));
+        if (latest is { IsTombstone: false } ? latest.IsOutdated : Array.Exists(versions, static version => !version.IsTombstone))
+        {
+            _conflicts.Add(old.Key);
+        }
+        else
+        {
+            _conflicts.Remove(old.Key);
+        }
+
         if (latest != old)
         {
             Show(old.Key, _index.HashOf(old.Key), old, latest);

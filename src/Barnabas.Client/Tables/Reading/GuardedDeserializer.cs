@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Json.Nodes;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Records;
@@ -12,7 +14,10 @@ namespace Barnabas.Client.Tables.Reading;
 /// </summary>
 internal sealed class GuardedDeserializer<T>(IDeserializer<T> inner, RecordPart part) : IDeserializer<Deserialized<T>>
 {
-    /// <summary>For keys, whether the same bytes give equal objects; null before the first one.</summary>
+    /// <summary>These types stand for any JSON, or say that they may be null.</summary>
+    private static readonly bool ExpectsNull = typeof(T).IsValueType || typeof(T).IsAssignableFrom(typeof(JsonNode));
+
+    /// <summary>For keys, whether the same bytes give equal objects with equal hash codes; null before the first one.</summary>
     public bool? ComparesByValue { get; private set; }
 
     public Deserialized<T> Deserialize(ReadOnlySpan<byte> bytes, bool isNull, string topic, Headers? headers) =>
@@ -27,7 +32,7 @@ internal sealed class GuardedDeserializer<T>(IDeserializer<T> inner, RecordPart 
 
         try
         {
-            return new(part == RecordPart.Key ? ReadKey(bytes, context) : inner.Deserialize(bytes, isNull: false, context), null);
+            return new(part == RecordPart.Key ? ReadKey(bytes, context) : ReadValue(bytes, context), null);
         }
         catch (Exception failure) when (failure is not SchemaRegistryUnavailableException && !DeserializerMemoryException.IsIn(failure))
         {
@@ -35,12 +40,27 @@ internal sealed class GuardedDeserializer<T>(IDeserializer<T> inner, RecordPart 
         }
     }
 
+    private static bool AreSameKey(T first, T second)
+    {
+        IEqualityComparer<T> comparer = KeyComparer.Of<T>();
+        return comparer.Equals(first, second) && comparer.GetHashCode(first!) == comparer.GetHashCode(second!);
+    }
+
     private T ReadKey(ReadOnlySpan<byte> bytes, SerializationContext context)
     {
         // A deserializer may change the headers.
         Headers? headers = ComparesByValue is null && context.Headers is { } original ? RecordCopies.CopyOf(original) : null;
         T key = inner.Deserialize(bytes, isNull: false, context) ?? throw new InvalidDataException("The deserializer has returned null.");
-        ComparesByValue ??= KeyComparer.Of<T>().Equals(key, inner.Deserialize(bytes, isNull: false, context with { Headers = headers }));
+        ComparesByValue ??= AreSameKey(key, inner.Deserialize(bytes, isNull: false, context with { Headers = headers }));
         return key;
+    }
+
+    /// <summary>Other nulls are the deserializer's own choice, as in a table that needs only the keys.</summary>
+    private T ReadValue(ReadOnlySpan<byte> bytes, SerializationContext context)
+    {
+        T value = inner.Deserialize(bytes, isNull: false, context);
+        return !ExpectsNull && value is null && bytes[Ascii.TrimEnd(bytes)].EndsWith("null"u8)
+            ? throw new InvalidDataException("The value is JSON's null. Only a record without a value deletes a key.")
+            : value;
     }
 }

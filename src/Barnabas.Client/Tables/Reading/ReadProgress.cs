@@ -17,8 +17,11 @@ internal sealed class ReadProgress(TopicSurvey first)
 
     public TopicSurvey First => first;
 
+    /// <summary>The latest survey before which the content lacks no committed record; null until one has been reached.</summary>
+    public TopicSurvey? Complete { get; private set; }
+
     /// <summary>Once a survey has been reached, the content reflects all records that were committed before this time.</summary>
-    public Moment CompleteAt { get; private set; } = first.Began;
+    public Moment CompleteAt => (Complete ?? first).Began;
 
     /// <summary>Whether compaction may have removed a tombstone before it was read. Only a new reading can tell.</summary>
     public bool MayLackTombstones { get; private set; }
@@ -67,7 +70,7 @@ internal sealed class ReadProgress(TopicSurvey first)
         _goal = reached == ahead ? null : ahead;
         TimeSpan gap = now.Since(CompleteAt);
         MayLackTombstones |= gap > reached.TombstoneRetention && gap > MinTombstoneRetention;
-        CompleteAt = MayLackTombstones ? CompleteAt : reached.Began;
+        Complete = MayLackTombstones ? Complete : reached;
         return reached;
     }
 

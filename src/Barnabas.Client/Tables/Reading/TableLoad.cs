@@ -21,11 +21,19 @@ internal sealed class TableLoad<TKey, TValue>(string topic, TopicSurvey first, l
     /// <summary>The default of <c>delivery.timeout.ms</c>: for so long, an older record may still be on its way to its partition.</summary>
     private const long TombstoneGraceMs = 120_000;
 
+    /// <summary>The growth after which the table looks at the process's memory again.</summary>
+    private const int MemoryCheckBytes = 1 << 20;
+
+    private long _checkedBytes;
+
     public TableContent<TKey, TValue> Content { get; } = new();
 
     public ReadProgress Progress { get; } = new(first);
 
     public RecentRecords Recent { get; } = new();
+
+    /// <inheritdoc cref="TopicSurvey.IsCompacted"/>
+    public bool? IsCompacted { get; private set; } = first.IsCompacted;
 
     /// <summary>Returns the table's failure if it has become too large.</summary>
     public KafkaException? Apply(ConsumerRecords<Deserialized<TKey>, Deserialized<TValue>> records, long nowMs)
@@ -53,12 +61,14 @@ internal sealed class TableLoad<TKey, TValue>(string topic, TopicSurvey first, l
             warnings.OnSplitKeys();
         }
 
+        CheckMemory();
         return EnforceLimit();
     }
 
     /// <summary>Drops what is no longer needed now that all partitions have been read to the ends of a survey.</summary>
     public void OnReached(TopicSurvey survey, long nowMs)
     {
+        IsCompacted = survey.IsCompacted ?? IsCompacted;
         Content.Trim(survey.Starts, nowMs);
         Content.ForgetTombstones(survey.Began.MonotonicMs - TombstoneGraceMs);
     }
@@ -86,6 +96,17 @@ internal sealed class TableLoad<TKey, TValue>(string topic, TopicSurvey first, l
         };
     }
 
+    private void CheckMemory()
+    {
+        _checkedBytes = Math.Min(_checkedBytes, Content.Bytes);
+        if (Content.Bytes - _checkedBytes >= MemoryCheckBytes)
+        {
+            _checkedBytes = Content.Bytes;
+            GCMemoryInfo memory = GC.GetGCMemoryInfo();
+            warnings.OnGrown(Content.Bytes, memory.HeapSizeBytes - memory.FragmentedBytes, memory.TotalAvailableMemoryBytes);
+        }
+    }
+
     private KafkaException? EnforceLimit()
     {
         if (Content.Bytes > maxBytes)
@@ -94,7 +115,8 @@ internal sealed class TableLoad<TKey, TValue>(string topic, TopicSurvey first, l
                 ErrorCode.PolicyViolation,
                 $"With {Content.Count} keys and {Content.Unreadable} unreadable records, {topic} takes more than the table's limit of "
                     + $"{maxBytes} bytes. Raise {nameof(KafkaTableOptions)}.{nameof(KafkaTableOptions.MaxBytes)} if the process has "
-                    + "the memory, or keep the data in a database.");
+                    + "the memory, or keep the data in a database. A table loads the topic's history, so deleting keys helps only "
+                    + "once compaction has removed their values.");
         }
 
         // Deleted keys must not keep a table from starting.

@@ -28,6 +28,7 @@ internal static partial class TableLog
     public static partial void WithoutKey(ILogger logger, TopicPartition partition, long offset);
 
     [LoggerMessage(8, LogLevel.Warning, "{Topic} has keys in several partitions, so its table takes the record with the latest timestamp. "
+        + "Give all writers the same partitioner. "
         + "Delete such a key in each of its partitions, or an old value returns once compaction has removed the tombstone")]
     public static partial void SplitKeys(ILogger logger, string topic);
 
@@ -46,6 +47,11 @@ internal static partial class TableLog
     public static partial void ShortRetention(ILogger logger, string topic, long retentionMs);
 
     [LoggerMessage(13, LogLevel.Warning, "The settings of {Topic} cannot be read ({Error}), so its table assumes that tombstones stay for "
-        + "a day, and cannot tell when a restore has finished. Allow the client DescribeConfigs on the topic")]
+        + "a day, and cannot tell when a restore has finished, or a topic was created again by mistake. "
+        + "Allow the client DescribeConfigs on the topic")]
     public static partial void SettingsUnknown(ILogger logger, string topic, ErrorCode error);
+
+    [LoggerMessage(14, LogLevel.Warning, "The table of {Topic} has grown to {Bytes} bytes, and the process uses {HeapBytes} of the "
+        + "{MaxHeapBytes} bytes that its heap may have. Give the process more memory, or keep the data in a database")]
+    public static partial void LowMemory(ILogger logger, string topic, long bytes, long heapBytes, long maxHeapBytes);
 }

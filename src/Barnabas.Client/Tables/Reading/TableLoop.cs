@@ -105,8 +105,9 @@ internal sealed class TableLoop<TKey, TValue> : IAsyncDisposable
         catch (Exception failure)
         {
             await _stopping.CancelAsync().ConfigureAwait(false);
-            TableLog.Failed(_logger, failure, _topic);
-            return failure as KafkaException ?? new KafkaException(ErrorCode.UnknownServerError, failure.Message, failure);
+            KafkaException? shortage = AsMemoryShortage(failure);
+            TableLog.Failed(_logger, shortage ?? failure, _topic);
+            return shortage ?? failure as KafkaException ?? new KafkaException(ErrorCode.UnknownServerError, failure.Message, failure);
         }
     }
 
@@ -117,7 +118,8 @@ internal sealed class TableLoop<TKey, TValue> : IAsyncDisposable
         {
             try
             {
-                TopicSurvey described = await _surveyor.DescribeAsync(Surveys.BeginRound(), Stopping).ConfigureAwait(false);
+                long round = Surveys.BeginRound();
+                TopicSurvey described = await _surveyor.DescribeAsync(round, _state.IsHoldingBack, Stopping).ConfigureAwait(false);
                 Surveys.OnDescribed(described);
                 if (await _surveyor.MeasureAsync(described, Stopping).ConfigureAwait(false) is { } measured)
                 {
@@ -190,10 +192,12 @@ internal sealed class TableLoop<TKey, TValue> : IAsyncDisposable
             {
                 return TopicIdOf(consumer) == first.TopicId ? "a partition has lost the records at the table's position" : Recreated;
             }
-            catch (KafkaException failure) when (IsRetried(failure))
+            catch (KafkaException failure) when (IsRetried(failure) && (_state.IsReady || !HasStarvedConsumer(failure)))
             {
                 // Skipping a damaged batch would hide the changes of unknown keys.
-                _state.ReadFailure = (failure as RecordDeserializationException)?.WithRemedy("The table waits for its repair.") ?? failure;
+                _state.ReadFailure = (failure as RecordDeserializationException)?.WithRemedy("The table waits for its repair.")
+                    ?? AsMemoryShortage(failure)
+                    ?? failure;
                 _warnings.OnFailure(_state.ReadFailure);
                 await BackOffAsync(++failures).ConfigureAwait(false);
             }
@@ -201,7 +205,9 @@ internal sealed class TableLoop<TKey, TValue> : IAsyncDisposable
             if (_keys.ComparesByValue == false)
             {
                 throw new InvalidOperationException(
-                    $"Two keys of the type {typeof(TKey)} with the same bytes are not equal. Use a record, or implement Equals and GetHashCode.");
+                    $"Two keys of the type {typeof(TKey)} with the same bytes are not equal, or differ in their hash codes. "
+                        + "Use a record, or implement Equals and GetHashCode. Turn an Avro key into such a type with "
+                        + "Deserializers.Avro<T>().Map(key => ...).");
             }
 
             if (_state.Apply(records, positions))
@@ -212,6 +218,19 @@ internal sealed class TableLoop<TKey, TValue> : IAsyncDisposable
 
         return "the table was behind for longer than delete.retention.ms, and may have missed deletions";
     }
+
+    /// <summary>A consumer tries a deserializer again, but does not recover once its own loop has run out of memory.</summary>
+    private static bool HasStarvedConsumer(KafkaException failure) =>
+        failure is not (DeserializerMemoryException or { IsRetriable: true }) && DeserializerMemoryException.IsIn(failure);
+
+    /// <summary>Returns null for any other failure.</summary>
+    private KafkaException? AsMemoryShortage(Exception failure) => DeserializerMemoryException.IsIn(failure)
+        ? new KafkaException(
+            ErrorCode.UnknownServerError,
+            $"The process has run out of memory with {_state.Status.Bytes} bytes in the table. MaxBytes counts serialized bytes, and the "
+                + "objects may take several times as much. Give the process more memory, or keep the data in a database.",
+            failure)
+        : null;
 
     private Guid? TopicIdOf(KafkaConsumer<Deserialized<TKey>, Deserialized<TValue>> consumer) => consumer.Cluster.View.FindTopic(_topic)?.Id;
 

@@ -13,6 +13,10 @@ namespace Barnabas.Client.Tables.Reading;
 internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions options, TimeProvider time)
     where TKey : notnull
 {
+    private const string Refilling = "the new topic has fewer keys than the old one so far";
+    private const string NotCompacted = "the new topic lacks keys and is not compacted, so a client may have created it after a mistaken "
+        + "deletion. Bring the old topic back with barnabas undo, or set cleanup.policy=compact to accept the new one";
+
     private readonly Lock _gate = new();
     private readonly Moment _created = Moment.Of(time);
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -24,6 +28,9 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
     private string? _reloadReason;
     private volatile KafkaException? _readFailure;
 
+    /// <summary>Why a load that has reached the topic's end is not shown, as a clause.</summary>
+    private volatile string? _holdReason;
+
     public Surveys Surveys { get; } = new(time);
 
     /// <summary>Why the last poll has failed; null if the consumer has made progress since.</summary>
@@ -32,6 +39,9 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
     public Task<KafkaException?> Stopped => _stopped.Task;
 
     public bool IsReady => _shown is not null;
+
+    /// <summary>Whether the table keeps its content although it has read a new topic of the same name.</summary>
+    public bool IsHoldingBack => _holdReason is not null;
 
     public TableContent<TKey, TValue> Content => _shown?.Content ?? throw Unavailable();
 
@@ -43,8 +53,9 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
             lock (_gate)
             {
                 return (Surveys.Failure ?? ReadFailure)?.Message.TrimEnd('.')
+                    ?? _holdReason
                     ?? _reading?.Progress.Delay
-                    ?? (IsRefilling() ? "the new topic has fewer keys than the old one so far" : "it waits for the brokers");
+                    ?? "it waits for the brokers";
             }
         }
     }
@@ -74,14 +85,19 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
         ThrowIfStopped();
     }
 
+    /// <summary>Waits for a record, or, if that is null, for all records that are committed now.</summary>
     /// <exception cref="TimeoutException">The time has passed.</exception>
-    public async Task WaitForAsync(RecordMetadata sent, TimeSpan timeout, CancellationToken cancellation)
+    public async Task WaitForAsync(RecordMetadata? sent, TimeSpan timeout, CancellationToken cancellation)
     {
         var waiter = new Waiter(sent);
         lock (_gate)
         {
             ThrowIfStopped();
-            if (_shown?.Recent.Contains(sent) == true)
+            if (sent is not { } record)
+            {
+                waiter.Round = Surveys.Request();
+            }
+            else if (_shown?.Recent.Contains(record) == true)
             {
                 return;
             }
@@ -100,6 +116,17 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
             {
                 _waiters.Remove(waiter);
             }
+        }
+    }
+
+    public Dictionary<TKey, IReadOnlyList<int>> GetConflicts()
+    {
+        lock (_gate)
+        {
+            return Content.Conflicts.ToDictionary(
+                static versions => versions[0].Key,
+                static IReadOnlyList<int> (versions) => [.. versions.Select(static row => row.Partition).Order()],
+                KeyComparer.Of<TKey>());
         }
     }
 
@@ -153,6 +180,7 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
         {
             _reading = null;
             _reloadReason = reason;
+            _holdReason = null;
         }
     }
 
@@ -180,7 +208,8 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
             {
                 ReadFailure = null;
                 load.OnReached(reached, now.MonotonicMs);
-                if (!wasShown && !IsRefilling())
+                _holdReason = HoldReasonOf(load, now);
+                if (!wasShown && _holdReason is null)
                 {
                     Show(load);
                 }
@@ -213,10 +242,23 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
         }
     }
 
-    private bool IsRefilling() =>
-        _shown is { } old && _reading is { Progress.First: var first } load
-        && !first.IsOfSameTopic(old.Progress.First) && !first.IsRestored && first.ClusterId == old.Progress.First.ClusterId
-        && load.Content.Count < old.Content.Count && Moment.Of(time).Since(first.Began) < options.RefillTime;
+    /// <summary>Returns why a load must not replace the content yet, or null.</summary>
+    private string? HoldReasonOf(TableLoad<TKey, TValue> load, Moment now)
+    {
+        // A restored cluster has another id, but keeps those of its topics.
+        TopicSurvey first = load.Progress.First;
+        if (_shown is not { } old || first.TopicId == old.Progress.First.TopicId || first.IsRestored)
+        {
+            return null;
+        }
+
+        if (old.IsCompacted == true && load.IsCompacted == false)
+        {
+            return old.Content.Rows.Any(row => load.Content.Find(row.Key) is null) ? NotCompacted : null;
+        }
+
+        return load.Content.Count < old.Content.Count && now.Since(first.Began) < options.RefillTime ? Refilling : null;
+    }
 
     private void Show(TableLoad<TKey, TValue> load)
     {
@@ -238,13 +280,18 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
 
     private bool HasRead(TableLoad<TKey, TValue> load, Waiter waiter)
     {
-        if (load.Recent.Contains(waiter.Sent))
+        if (waiter.Sent is not { } sent)
+        {
+            return load.Progress.Complete?.Round >= waiter.Round;
+        }
+
+        if (load.Recent.Contains(sent))
         {
             return true;
         }
 
-        long? position = load.Progress.PositionOf(waiter.Sent.Partition);
-        if (position <= waiter.Sent.Offset)
+        long? position = load.Progress.PositionOf(sent.Partition);
+        if (position <= sent.Offset)
         {
             return false;
         }
@@ -263,7 +310,7 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
         _ when status.Staleness > options.MaxStaleness => $"has fallen behind by up to {status.Staleness.TotalSeconds:0} s: {Delay}",
         { UnreadableRecords: > 0 } => $"cannot deserialize the latest record of {status.UnreadableRecords} keys",
         _ when options.IsNearlyFull(status.Bytes) => $"has {status.Bytes} bytes, and fails above its MaxBytes of {options.MaxBytes}",
-        _ => null,
+        _ => ConflictText.Of(Content),
     };
 
     private void ThrowIfStopped()
@@ -281,9 +328,9 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
         _ => new ObjectDisposedException(nameof(KafkaTable<,>), $"The table of {topic} is disposed."),
     };
 
-    private sealed class Waiter(RecordMetadata sent)
+    private sealed class Waiter(RecordMetadata? sent)
     {
-        public RecordMetadata Sent => sent;
+        public RecordMetadata? Sent => sent;
 
         public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -7,6 +7,9 @@ namespace Barnabas.Client.Tables.Reading;
 /// <summary>Logs each kind of a table's recurring problems at most once a minute. Thread-safe.</summary>
 internal sealed class TableWarnings(string topic, TimeProvider time, ILogger logger)
 {
+    /// <summary>Leaves room for the garbage collector, and for an index that doubles.</summary>
+    private const double MaxHeapShare = 0.75;
+
     private readonly OnceAMinute _withoutKey = new(time);
     private readonly OnceAMinute _unreadable = new(time);
     private readonly OnceAMinute _split = new(time);
@@ -14,6 +17,7 @@ internal sealed class TableWarnings(string topic, TimeProvider time, ILogger log
     private readonly OnceAMinute _failed = new(time);
     private readonly OnceAMinute _stale = new(time);
     private readonly OnceAMinute _nearlyFull = new(time);
+    private readonly OnceAMinute _lowMemory = new(time);
 
     public void OnRecordWithoutKey(TopicPartition partition, long offset)
     {
@@ -52,6 +56,15 @@ internal sealed class TableWarnings(string topic, TimeProvider time, ILogger log
         if (_failed.TryPass())
         {
             TableLog.WillRetry(logger, topic, failure.Message);
+        }
+    }
+
+    /// <summary>Only a warning, because the rest of the process may be what fills the heap.</summary>
+    public void OnGrown(long tableBytes, long heapBytes, long maxHeapBytes)
+    {
+        if (maxHeapBytes > 0 && heapBytes > MaxHeapShare * maxHeapBytes && _lowMemory.TryPass())
+        {
+            TableLog.LowMemory(logger, topic, tableBytes, heapBytes, maxHeapBytes);
         }
     }
 

@@ -13,6 +13,9 @@ internal sealed record TopicSurvey(long Round, Moment Began, string? ClusterId, 
     /// <summary><c>delete.retention.ms</c>; Kafka's default if the brokers do not tell.</summary>
     public TimeSpan TombstoneRetention { get; init; } = TimeSpan.FromDays(1);
 
+    /// <summary>Whether <c>cleanup.policy</c> includes <c>compact</c>; null if the brokers do not tell.</summary>
+    public bool? IsCompacted { get; init; }
+
     /// <summary>Whether an earlier survey saw <c>barnabas restore</c> fill this topic, so that it is known to be complete now.</summary>
     public bool IsRestored { get; init; }
 

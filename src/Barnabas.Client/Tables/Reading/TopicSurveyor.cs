@@ -27,17 +27,25 @@ internal sealed class TopicSurveyor(string topic, ClientOptions options, ILogger
     private Guid? _restoredTopic;
 
     /// <summary>Returns a survey without offsets.</summary>
+    /// <param name="round">The survey's number.</param>
+    /// <param name="needsSettings">Whether to ask for the topic's settings even if the known ones are recent.</param>
+    /// <param name="cancellation">Cancels the requests.</param>
     /// <exception cref="KafkaException">The brokers do not respond, or the topic is missing or is being restored.</exception>
-    public async Task<TopicSurvey> DescribeAsync(long round, CancellationToken cancellation)
+    public async Task<TopicSurvey> DescribeAsync(long round, bool needsSettings, CancellationToken cancellation)
     {
         TopicSurvey survey = await IdentifyAsync(round, cancellation).ConfigureAwait(false);
         bool isKnown = _configured?.IsOfSameTopic(survey) == true;
-        if (!isKnown || survey.Began.Since(_configured!.Began).TotalMilliseconds >= options.MetadataMaxAgeMs)
+        if (!isKnown || needsSettings || survey.Began.Since(_configured!.Began).TotalMilliseconds >= options.MetadataMaxAgeMs)
         {
             _configured = await ConfigureAsync(survey, warns: !isKnown, cancellation).ConfigureAwait(false);
         }
 
-        return survey with { TombstoneRetention = _configured.TombstoneRetention, IsRestored = _restoredTopic == survey.TopicId };
+        return survey with
+        {
+            TombstoneRetention = _configured.TombstoneRetention,
+            IsCompacted = _configured.IsCompacted,
+            IsRestored = _restoredTopic == survey.TopicId,
+        };
     }
 
     /// <summary>Adds the offsets to a survey; null if the topic has been replaced meanwhile, so that they may be another's.</summary>
@@ -88,7 +96,8 @@ internal sealed class TopicSurveyor(string topic, ClientOptions options, ILogger
             survey = survey with { TombstoneRetention = TimeSpan.FromMilliseconds(Math.Min(ms, 1L << 48)) };
         }
 
-        if (warns && settings.Find("cleanup.policy")?.Value?.Contains("compact", StringComparison.Ordinal) == false)
+        survey = survey with { IsCompacted = settings.Find("cleanup.policy")?.Value?.Contains("compact", StringComparison.Ordinal) };
+        if (warns && survey.IsCompacted == false)
         {
             TableLog.NotCompacted(logger, topic);
         }
