@@ -37,10 +37,8 @@ internal sealed class KeyChanges
 {
     private const long Hashes = 1L << 32;
 
-    /// <summary>Estimates the objects around the bytes of a record or a header.</summary>
-    private const int Overhead = 160;
-
-    private readonly Dictionary<Slot, Change> _changes = [];
+    /// <summary>Each key has a change for every partition with its records, which is nearly always one.</summary>
+    private readonly Dictionary<Key, KeyChange[]> _changes = [];
     private readonly TimeCut _since;
     private readonly TimeCut _until;
     private readonly long _firstHash;
@@ -56,27 +54,33 @@ internal sealed class KeyChanges
 
     public bool HasAllKeys => _firstHash == 0 && _endHash == Hashes;
 
-    public IEnumerable<(int Partition, KeyFate Fate)> Fates => OfPeriod.Select(static one => (one.Key.Partition, one.Value.Fate));
+    public IEnumerable<(int Partition, KeyFate Fate)> Fates =>
+        from changes in _changes.Values
+        from change in changes
+        where change.IsInPeriod
+        select (change.Partition, changes.Length == 1 ? change.Fate : SplitKey.FateOf(change, changes));
 
     /// <summary>How many keys may have had a removed record as their last one before the period.</summary>
-    public int Doubtful => OfPeriod.Count(
-        one => one.Value.Later is null && (one.Value.Earlier?.Offset ?? -1) < _since.LastMissing(one.Key.Partition));
+    public int Doubtful => All.Count(
+        change => change is { IsInPeriod: true, Later: null } && (change.Earlier?.Offset ?? -1) < _since.LastMissing(change.Partition));
 
     /// <summary>How many keys would get another value if the undecided writes at the period's start were wrong.</summary>
-    public int UndecidedAtStart => _changes.Values.Count(
-        static change => change.Later is null && !HaveSameContent(change.Reverted, change.SurelyEarlier ?? change.Tombstone));
+    public int UndecidedAtStart => All.Count(
+        static change => change.Later is null && !KeyChange.HaveSameContent(change.Reverted, change.SurelyEarlier ?? change.Tombstone));
 
     /// <summary>How many keys would get another value if the undecided writes at the period's end were correct.</summary>
-    public int UndecidedAtEnd => _changes.Values.Count(
+    public int UndecidedAtEnd => All.Count(
         static change => change is { IsNearEnd: true, Fate: KeyFate.Reverted or KeyFate.Deleted });
 
     /// <summary>The records that must be appended now.</summary>
-    public IEnumerable<KeyedRecord> Corrections =>
-        from change in _changes.Values
-        where change.IsInPeriod && !HaveSameContent(change.Wanted, change.Last)
-        select change.Wanted;
+    public IEnumerable<KeyedRecord> Corrections => _changes.Values.SelectMany(static changes => changes switch
+    {
+        [{ NeedsCorrection: true } only] => [only.Wanted],
+        [_] => [],
+        _ => SplitKey.CorrectionsOf(changes),
+    });
 
-    private IEnumerable<KeyValuePair<Slot, Change>> OfPeriod => _changes.Where(static one => one.Value.IsInPeriod);
+    private IEnumerable<KeyChange> All => _changes.Values.SelectMany(static changes => changes);
 
     /// <summary>Returns the changes of one range of hashes after another. Each range takes two passes over the topic.</summary>
     /// <param name="read">Returns all committed records with keys, each partition's in order.</param>
@@ -107,19 +111,21 @@ internal sealed class KeyChanges
         bool isEarlier = !_since.IsAfter(record);
         bool isSurelyEarlier = isEarlier && !_since.IsUndecided(record);
         bool isLater = _until.IsAfter(record) && !isEarlier;
-        var slot = new Slot(record.Partition, record.Key, Crc32C.Compute(record.Key));
-        if (_changes.TryGetValue(slot, out Change? change))
-        {
-            _bytes -= change.Bytes;
-        }
-        else if (isSurelyEarlier || isLater || slot.Hash < _firstHash || slot.Hash >= _endHash)
+        var key = new Key(record.Key, Crc32C.Compute(record.Key));
+        if (!_changes.TryGetValue(key, out KeyChange[]? changes)
+            && (isSurelyEarlier || isLater || key.Hash < _firstHash || key.Hash >= _endHash))
         {
             return;
         }
+
+        if (changes?.FirstOrDefault(one => one.Partition == record.Partition) is { } change)
+        {
+            _bytes -= change.Bytes;
+        }
         else
         {
-            change = new Change(record);
-            _changes[slot] = change;
+            change = new KeyChange(record);
+            _changes[key] = [.. changes ?? [], change];
         }
 
         if (isEarlier)
@@ -138,28 +144,22 @@ internal sealed class KeyChanges
             change.Later = record;
         }
 
-        change.Last = record.Offset > change.Last.Offset ? record : change.Last;
+        change.Last = record.Offset >= change.Last.Offset ? record : change.Last;
         _bytes += change.Bytes;
     }
 
     /// <summary>Call this before the appended record is read back.</summary>
     public void OnAppended(KeyedRecord correction, long offset)
     {
-        Change change = _changes[new Slot(correction.Partition, correction.Key, Crc32C.Compute(correction.Key))];
+        KeyChange[] changes = _changes[new Key(correction.Key, Crc32C.Compute(correction.Key))];
+        KeyChange change = changes.Single(one => one.Partition == correction.Partition);
+
+        // The partitions store the corrections of one round in any order.
+        bool isRepetition = !change.NeedsCorrection;
+        Array.ForEach(changes, one => one.IsAppendedLast = isRepetition && one == change);
         change.Last = correction with { Offset = offset };
         change.AppendedAt = offset;
     }
-
-    private static bool HaveSameContent(KeyedRecord one, KeyedRecord other) => AreEqual(one.Value, other.Value)
-        && (one.Value is null || (one.Headers.Count == other.Headers.Count && one.Headers.Zip(other.Headers).All(
-            static pair => pair.First.Key == pair.Second.Key && AreEqual(pair.First.Value, pair.Second.Value))));
-
-    private static bool AreEqual(byte[]? one, byte[]? other) => one is null || other is null ? one == other : one.AsSpan().SequenceEqual(other);
-
-    private static long SizeOf(KeyedRecord? record) => record is null
-        ? 0
-        : Overhead + record.Key.Length + (record.Value?.Length ?? 0)
-            + record.Headers.Sum(static header => Overhead + (2L * header.Key.Length) + (header.Value?.Length ?? 0));
 
     private async Task ScanAsync(IAsyncEnumerable<KeyedRecord> records, long maxBytes)
     {
@@ -169,59 +169,19 @@ internal sealed class KeyChanges
             while (_bytes > maxBytes && _changes.Count > 1 && _endHash - _firstHash > 1)
             {
                 _endHash -= (_endHash - _firstHash) / 2;
-                foreach (var (slot, change) in _changes.Where(one => one.Key.Hash >= _endHash).ToList())
+                foreach (var (key, changes) in _changes.Where(one => one.Key.Hash >= _endHash).ToList())
                 {
-                    _changes.Remove(slot);
-                    _bytes -= change.Bytes;
+                    _changes.Remove(key);
+                    _bytes -= changes.Sum(static change => change.Bytes);
                 }
             }
         }
     }
 
-    /// <summary>Compaction treats each partition alone, so a key in two partitions is two keys.</summary>
-    private readonly record struct Slot(int Partition, byte[] Key, uint Hash)
+    private readonly record struct Key(byte[] Bytes, uint Hash)
     {
-        public bool Equals(Slot other) => Partition == other.Partition && Key.AsSpan().SequenceEqual(other.Key);
+        public bool Equals(Key other) => Bytes.AsSpan().SequenceEqual(other.Bytes);
 
-        public override int GetHashCode() => HashCode.Combine(Partition, Hash);
-    }
-
-    private sealed class Change(KeyedRecord first)
-    {
-        /// <summary>The key's last record before the period.</summary>
-        public KeyedRecord? Earlier { get; set; }
-
-        /// <summary>The same without the undecided records.</summary>
-        public KeyedRecord? SurelyEarlier { get; set; }
-
-        /// <summary>False if only an undecided record before the period has brought the key here.</summary>
-        public bool IsInPeriod { get; set; }
-
-        /// <summary>Whether one of the key's records in the period may have come after it.</summary>
-        public bool IsNearEnd { get; set; }
-
-        /// <summary>The last record after the period that this revert has not written.</summary>
-        public KeyedRecord? Later { get; set; }
-
-        public KeyedRecord Last { get; set; } = first;
-
-        public long AppendedAt { get; set; } = -1;
-
-        public KeyedRecord Wanted => Later ?? Reverted;
-
-        public long Bytes =>
-            Overhead + SizeOf(Earlier) + SizeOf(Last) + (ReferenceEquals(SurelyEarlier, Earlier) ? 0 : SizeOf(SurelyEarlier));
-
-        public KeyFate Fate => this switch
-        {
-            _ when HaveSameContent(Reverted, Last) => KeyFate.Unchanged,
-            { Later: not null } => KeyFate.Spared,
-            { Earlier.Value: not null } => KeyFate.Reverted,
-            _ => KeyFate.Deleted,
-        };
-
-        public KeyedRecord Reverted => Earlier ?? Tombstone;
-
-        public KeyedRecord Tombstone => Last with { Value = null, Headers = [] };
+        public override int GetHashCode() => HashCode.Combine(Hash);
     }
 }

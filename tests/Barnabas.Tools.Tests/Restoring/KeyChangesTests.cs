@@ -127,14 +127,80 @@ public sealed class KeyChangesTests
         Assert.Equal(corrections, string.Join(' ', changes.Corrections.Select(Text).Order()));
     }
 
+    [Theory]
+    [InlineData("bad", "1 a=null, 0 a=good")]
+    [InlineData(null, "0 a=good")]
+    public async Task A_key_that_the_period_wrote_to_another_partition_is_not_new_and_gets_its_value_last(string? wrong, string appended)
+    {
+        Append("a", "good");
+        Append("a", wrong, partition: 1);
+
+        KeyChanges changes = await FindAsync(TimeCut.At([1, 1]), TimeCut.At([2, 2]));
+
+        Assert.Equal([(1, KeyFate.Reverted)], changes.Fates);
+        Assert.Equal(appended, Revert(changes));
+        Assert.Equal("", Revert(await FindAsync(TimeCut.At([1, 1]), TimeCut.At([2, 2]))));
+    }
+
+    [Fact]
+    public async Task A_run_that_was_interrupted_after_the_tombstone_of_a_moved_key_is_completed_by_the_next()
+    {
+        Append("a", "good");
+        Append("a", "bad", partition: 1);
+        KeyedRecord tombstone = Assert.Single((await FindAsync(TimeCut.At([1, 1]), TimeCut.At([2, 2]))).Corrections);
+        _log.Add(tombstone with { Offset = 2, Timestamp = 2 });
+
+        KeyChanges changes = await FindAsync(TimeCut.At([1, 1]), TimeCut.At([2, 2]));
+
+        Assert.Equal([(1, KeyFate.Reverted)], changes.Fates);
+        Assert.Equal("0 a=good", Revert(changes));
+    }
+
+    [Theory]
+    [InlineData(0, "later", "1 a=null, 0 a=later")]
+    [InlineData(0, null, "1 a=null")]
+    [InlineData(1, "later", "")]
+    [InlineData(1, null, "")]
+    public async Task A_moved_key_keeps_what_was_written_after_the_period(int partition, string? later, string appended)
+    {
+        Append("a", "good");
+        Append("a", "bad", partition: 1);
+        Append("a", later, partition: partition);
+
+        Assert.Equal(appended, Revert(await FindAsync(TimeCut.At([1, 1]), TimeCut.At([2, 2]))));
+    }
+
+    [Fact]
+    public async Task A_timestamp_from_the_future_does_not_make_a_revert_append_forever()
+    {
+        Append("a", "good");
+        Append("a", null, timestamp: 1000, partition: 1);
+
+        Assert.Equal("0 a=good", Revert(await FindAsync(TimeCut.At([1, 1]), TimeCut.At([2, 2]))));
+    }
+
     private static string Text(KeyedRecord record) =>
         $"{Encoding.UTF8.GetString(record.Key)}={(record.Value is null ? "null" : Encoding.UTF8.GetString(record.Value))}";
 
-    private long Append(string key, string? value, long? timestamp = null)
+    private long Append(string key, string? value, long? timestamp = null, int partition = 0)
     {
         byte[]? bytes = value is null ? null : Encoding.UTF8.GetBytes(value);
-        _log.Add(new KeyedRecord(0, _log.Count, timestamp ?? _log.Count, Encoding.UTF8.GetBytes(key), bytes, []));
+        _log.Add(new KeyedRecord(partition, _log.Count, timestamp ?? _log.Count, Encoding.UTF8.GetBytes(key), bytes, []));
         return _log.Count - 1;
+    }
+
+    /// <summary>Appends and reads back until nothing is left, and returns the partition and the text of each record.</summary>
+    private string Revert(KeyChanges changes)
+    {
+        int start = _log.Count;
+        while (_log.Count < start + 10 && changes.Corrections.FirstOrDefault() is { } correction)
+        {
+            changes.OnAppended(correction, _log.Count);
+            _log.Add(correction with { Offset = _log.Count, Timestamp = _log.Count });
+            changes.Add(_log[^1]);
+        }
+
+        return string.Join(", ", _log[start..].Select(static record => $"{record.Partition} {Text(record)}"));
     }
 
     private async Task<KeyChanges> FindAsync(TimeCut since, TimeCut until) =>

@@ -3,6 +3,7 @@ using Barnabas.Cli.Restoring;
 using Barnabas.Client;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Client.Tables;
 using Barnabas.Operations.Topics;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Tests.Running;
@@ -145,6 +146,28 @@ public sealed class RevertTests
 
         Assert.Contains("They count as correct", (await RevertAsync(site, $"--since {since} --yes")).Succeeded().Error);
         Assert.Equal("recent", (await ValuesAsync(site))[^1]);
+    }
+
+    [Fact]
+    public async Task A_deployment_with_another_partitioner_is_undone_for_a_table()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync(Prices.Topic, 2, ("cleanup.policy", "compact"));
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await Task.WhenAll(SendAsync(0, "a", "good"), SendAsync(1, "b", "good"));
+        await site.NextPointAsync();
+        long since = await UndoPageTests.NextMillisecondAsync();
+        await Task.WhenAll(SendAsync(1, "a", "bad"), SendAsync(0, "b", "bad"), SendAsync(0, "new", "bad"));
+
+        string preview = (await RevertAsync(site, $"--since {since} --yes")).Succeeded().Out;
+
+        Assert.Matches("(?s)earlier value: 2.*tombstone: 1", preview);
+        await using var table = new KafkaTable<string, string>(Prices.Topic, new() { BootstrapServers = site.Kafka.BootstrapServers });
+        await table.WaitUntilCurrentAsync();
+        Assert.Equal(["a=good", "b=good"], table.Select(static pair => $"{pair.Key}={pair.Value}").Order());
+        Assert.Null(table.Status.Problem);
+
+        Task SendAsync(int partition, string key, string value) => producer.SendAsync(new(Prices.Topic, partition, null, key, value));
     }
 
     private static async Task<long> NextSecondAsync()
