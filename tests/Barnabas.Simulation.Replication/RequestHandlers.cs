@@ -38,6 +38,7 @@ internal sealed class RequestHandlers
         _fetch = new(new(table), sessions, converter, new(broker.ActiveEpochOf), throttle, new(() => broker.Image), int.MaxValue, storage.Time);
         _produce = new(
             table,
+            new WriteHold(new OneThread(broker.Post)),
             static (_, _) => throw new InvariantException("a produce request has transactional records"),
             static (_, _, _) => throw new InvariantException("a topic has schemas"),
             new(static () => MetadataImage.Empty),

@@ -13,6 +13,7 @@ public sealed partial class ProduceHandler
     public ProduceHandler(PartitionTable partitions)
         : this(
             partitions,
+            new WriteHold(Threads.System),
             static (_, _) => Task.FromResult(PartitionsAnswer.Refused(ErrorCode.InvalidTxnState)),
             static (_, _, _) => throw new InvalidOperationException("Only a broker can validate the schemas of records."),
             new(static () => MetadataImage.Empty),

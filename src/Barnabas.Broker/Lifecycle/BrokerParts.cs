@@ -119,7 +119,7 @@ internal sealed class BrokerParts
         Schemas = parts.Add(new SchemasPart(node, links, metadata, context, replication.Partitions, groups.Coordinator, authorization.Authorizer));
         RegistryEndpoint = new(() => new(node, tls, authentication.Sasl, Schemas, metadata.Image));
         var producers = parts.Add(new ProducerMemory(node, replication.Partitions, context));
-        var producing = parts.Add(new ProducingPart(node, metadata, replication.Partitions, transactions, Schemas, producers));
+        var producing = parts.Add(new ProducingPart(node, metadata, replication, transactions, Schemas, producers));
         parts.Add(new FetchingPart(node, metadata, replication));
         if (shares is not null && isBroker)
         {

@@ -15,6 +15,7 @@ public sealed class InboundRequest
     private readonly int _length;
     private byte[]? _buffer;
     private int _completed;
+    private bool _hasLeftQueue;
 
     internal InboundRequest(ServerConnection owner, byte[] buffer, int length, RequestMemory memory)
     {
@@ -66,6 +67,16 @@ public sealed class InboundRequest
         {
             Memory.Return(_length);
         }
+    }
+
+    /// <summary>
+    /// Stops counting the request towards queued.max.requests and queued.max.request.bytes, but keeps its buffer and its share of the memory
+    /// budget. For a request that needs its bytes after a wait for other requests. Call it within <see cref="IRequestProcessor.Process"/>, once.
+    /// </summary>
+    internal void LeaveQueue()
+    {
+        _hasLeftQueue = true;
+        _owner.ReturnQueueShare(_length);
     }
 
     /// <summary>
@@ -161,11 +172,17 @@ public sealed class InboundRequest
     private bool ReleaseBuffer()
     {
         byte[]? buffer = Interlocked.Exchange(ref _buffer, null);
-        if (buffer is not null)
+        if (buffer is null)
         {
-            _owner.ReleaseRequest(buffer, _length);
+            return false;
         }
 
-        return buffer is not null;
+        _owner.ReturnBuffer(buffer);
+        if (!_hasLeftQueue)
+        {
+            _owner.ReturnQueueShare(_length);
+        }
+
+        return true;
     }
 }

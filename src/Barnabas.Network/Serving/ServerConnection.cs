@@ -217,10 +217,11 @@ internal sealed class ServerConnection
         return _peer.HasStalled(isAwaited, transferred, _server.Memory, _server.Time) ? held : 0;
     }
 
-    /// <summary>Returns a request's buffer to the pool and its share to the server's budgets.</summary>
-    public void ReleaseRequest(byte[] buffer, int length)
+    public void ReturnBuffer(byte[] buffer) => _pool.Return(buffer);
+
+    /// <summary>Returns a request's share to the server's budgets.</summary>
+    public void ReturnQueueShare(int length)
     {
-        _pool.Return(buffer);
         _server.RequestBytes.Return(length);
         _server.Requests.Return(1);
     }
@@ -307,7 +308,8 @@ internal sealed class ServerConnection
 
             if (_stopping || IsClosed)
             {
-                ReleaseRequest(buffer, length);
+                ReturnBuffer(buffer);
+                ReturnQueueShare(length);
                 return;
             }
 

@@ -24,7 +24,7 @@ public sealed class DoubtfulLeaderTests
             Directory = "/logs/t-0",
             Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System), Background = static work => work() },
         });
-        var context = StandaloneReplication.Of(1, TimeProvider.System, Threads.System);
+        var context = StandaloneReplication.Of(1, TimeProvider.System, Threads.System) with { Hold = new WriteHold(Threads.System) };
         var partition = new Partition(log.TopicPartition, Guid.NewGuid(), log, 0, context);
         partition.Lead(new PartitionRegistration
         {
@@ -37,7 +37,7 @@ public sealed class DoubtfulLeaderTests
         });
         if (isInDoubt)
         {
-            context.Lease.Leave();
+            context.Hold.Begin();
         }
 
         var asked = new FetchedPartition(FetchKey.ByName("t", 0)) { CurrentLeaderEpoch = knownEpoch, FetchOffset = offset, MaxBytes = 100 };

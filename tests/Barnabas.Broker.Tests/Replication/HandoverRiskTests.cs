@@ -94,15 +94,14 @@ public sealed class HandoverRiskTests
     [InlineData(new[] { 1, 2 }, 3, false, false)]
     [InlineData(new[] { 1 }, 1, false, false)]
     [InlineData(new[] { 1, 2, 3 }, 2, true, true)]
-    public void Only_a_partition_that_can_move_and_commit_is_at_risk(int[] isr, int minInSync, bool afterPause, bool atShutdown)
+    public void Only_a_partition_that_can_move_and_commit_is_at_risk(int[] isr, int minInSync, bool afterPause, bool hasSuccessor)
     {
         _leader.MinInSync = minInSync;
         Assign([.. isr]);
 
         _time.AdvanceMs(4000);
         Assert.Equal(afterPause, _risk.IsPresent);
-        _lease.Leave();
-        Assert.Equal(atShutdown, _risk.IsPresent);
+        Assert.Equal(hasSuccessor, _risk.HasSuccessor);
     }
 
     [Theory]

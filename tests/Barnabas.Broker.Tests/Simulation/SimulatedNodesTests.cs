@@ -2,6 +2,7 @@ using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.Balancing;
 using Barnabas.Simulation.Nodes.Blackouts;
 using Barnabas.Simulation.Nodes.Sickness;
+using Barnabas.Simulation.Nodes.Stops;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 
 namespace Barnabas.Broker.Tests.Simulation;
@@ -100,6 +101,11 @@ public sealed class SimulatedNodesTests
 
         Assert.Contains("are lost without excuse", outcome.Failure, StringComparison.Ordinal);
     }
+
+    [Fact]
+    [Slow]
+    public void A_clean_stop_neither_loses_nor_doubles_a_record() =>
+        Assert.All(Enumerable.Range(5, Storm.IsOn ? 60 : 4), static seed => AssertPassed(StopRun.Run(seed)));
 
     [Fact]
     public void Balancers_keep_their_promises()

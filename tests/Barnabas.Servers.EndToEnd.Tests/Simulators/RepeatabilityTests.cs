@@ -14,6 +14,7 @@ public sealed class RepeatabilityTests
     [InlineData("Barnabas.Simulation.Nodes", "balancer", 1)]
     [InlineData("Barnabas.Simulation.Nodes", "blackouts", 1)]
     [InlineData("Barnabas.Simulation.Nodes", "sick", 1)]
+    [InlineData("Barnabas.Simulation.Nodes", "stops", 3)]
     [InlineData("Barnabas.Simulation.Nodes", "tiering", 1)]
     public async Task A_seed_runs_the_same_way_in_every_process(string simulator, string mode, int seedsInStorm)
     {

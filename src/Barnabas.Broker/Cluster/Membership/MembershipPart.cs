@@ -67,7 +67,11 @@ internal sealed class MembershipPart(
             return Task.CompletedTask;
         }
 
-        replication.Lease.Leave();
-        return following.LeaveAsync();
+        var handover = new CleanHandover(replication.Partitions, replication.Hold, Tasks, node.Logging.CreateLogger<CleanHandover>())
+        {
+            HurryFollowers = replication.Followers.HurryAll,
+            Heartbeats = () => metadata.Source.Heartbeats,
+        };
+        return handover.RunAsync(following.LeaveAsync);
     }
 }

@@ -19,6 +19,9 @@ internal sealed class HandoverRisk(LeaderLease lease, FollowerLinks? links, Time
     private volatile int _preferredInSync = Nobody;
     private long _returnEndMs = long.MinValue;
 
+    /// <summary>Whether the partition commits records, and another broker could take it over.</summary>
+    public bool HasSuccessor => _hasSuccessor;
+
     public bool IsPresent
     {
         get
@@ -29,8 +32,7 @@ internal sealed class HandoverRisk(LeaderLease lease, FollowerLinks? links, Time
             }
 
             long nowMs = time.MonotonicMs;
-            return lease.IsLeaving
-                || (_isSpare && lease.IsInDoubt(nowMs))
+            return (_isSpare && lease.IsInDoubt(nowMs))
                 || nowMs < Volatile.Read(ref _returnEndMs)
                 || (_preferredInSync is not Nobody and var preferred && IsAboutToLead(preferred, nowMs));
         }

@@ -22,10 +22,6 @@ internal sealed class LeaderLease(long sessionMs)
     private long _doubtEndMs = long.MinValue;
     private long _rebalanceEndMs = long.MinValue;
     private long _lapsedMs;
-    private volatile bool _isLeaving;
-
-    /// <summary>Whether the broker has begun its controlled shutdown.</summary>
-    public bool IsLeaving => _isLeaving;
 
     /// <summary>The caller reads the clock, because after a pause the queued requests run before any timer.</summary>
     public bool IsInDoubt(long nowMs) => nowMs >= Volatile.Read(ref _endMs) || nowMs < Volatile.Read(ref _doubtEndMs);
@@ -83,6 +79,4 @@ internal sealed class LeaderLease(long sessionMs)
             Volatile.Write(ref _endMs, Unlimited);
         }
     }
-
-    public void Leave() => _isLeaving = true;
 }

@@ -48,8 +48,11 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Whether another broker leads by now, although the metadata publisher has yet to say so.</summary>
     public bool IsDeposed => _role is { IsLeader: true } role && role.LeaderEpoch < _successorEpoch;
 
+    /// <summary>Whether this broker is stopping, and still leads a partition that another broker can take over.</summary>
+    public bool IsHandingOver => context.Hold is { HasBegun: true } && _handover.HasSuccessor && _role.IsLeader && !IsDeposed;
+
     /// <summary>Whether a record that is not committed yet may be dropped, although this broker goes on running.</summary>
-    public bool MayBeDeposed => _hasFollowers && (!_role.IsLeader || IsDeposed || _handover.IsPresent);
+    public bool MayBeDeposed => _hasFollowers && (!_role.IsLeader || IsDeposed || IsHandingOver || _handover.IsPresent);
 
     public long HighWatermark => Volatile.Read(ref _highWatermark);
 

@@ -79,6 +79,9 @@ public sealed partial class Partition
     /// <inheritdoc cref="Leadership.IsDeposed"/>
     internal bool IsDeposed => _leadership.IsDeposed;
 
+    /// <inheritdoc cref="Leadership.IsHandingOver"/>
+    internal bool IsHandingOver => _leadership.IsHandingOver;
+
     /// <inheritdoc cref="Leadership.MayBeDeposed"/>
     internal bool MayBeDeposed => _leadership.MayBeDeposed;
 

@@ -64,6 +64,9 @@ internal sealed record ReplicationContext
 
     public required LeaderLease Lease { get; init; }
 
+    /// <summary>Null if this broker hands nothing over when it stops.</summary>
+    public WriteHold? Hold { get; init; }
+
     /// <summary>Called when an append has failed, usually because its disk is full.</summary>
     public required Action<PartitionLog> OnRefused { get; init; }
 

@@ -40,12 +40,17 @@ internal sealed class FollowerPolls(Func<int, long?> activeEpochOf)
     }
 
     /// <summary>Completes a follower's pending requests now, with whatever records are available.</summary>
-    public void Hurry(int brokerId)
+    public void Hurry(int brokerId) => Expire(entry => entry.BrokerId == brokerId);
+
+    /// <summary>The same for all followers.</summary>
+    public void HurryAll() => Expire(static _ => true);
+
+    private void Expire(Predicate<(int BrokerId, FetchWait Poll)> match)
     {
         List<(int BrokerId, FetchWait Poll)> pending;
         lock (_gate)
         {
-            pending = _polls.FindAll(entry => entry.BrokerId == brokerId);
+            pending = _polls.FindAll(match);
         }
 
         pending.ForEach(static entry => entry.Poll.Expire());

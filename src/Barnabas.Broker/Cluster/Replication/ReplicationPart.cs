@@ -57,6 +57,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Followers = new(ActiveEpochOf);
         Links = new(ActiveEpochOf);
         Lease = new(node.Configuration.BrokerSessionTimeoutMs);
+        Hold = new(node.Threads);
         _reminders = new(Followers.Hurry, node.Time);
         var homes = new ReplicaHomes(node.Id, logs, Report);
         string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
@@ -111,6 +112,8 @@ internal sealed partial class ReplicationPart : BackgroundPart
     public FollowerLinks Links { get; }
 
     public LeaderLease Lease { get; }
+
+    public WriteHold Hold { get; }
 
     /// <summary>The replication throttles.</summary>
     public ReplicationThrottles Throttles { get; }
@@ -220,6 +223,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Remind = _reminders.Add,
         Checks = Checks,
         Lease = Lease,
+        Hold = Hold,
         Sickness = new SickFollowers(_node.Id, Links, id => _metadata.Image().Cluster.Broker(id)?.Rack),
         OnRefused = disks.OnRefused,
         OnDamaged = Unhealthy.OnDamaged,

@@ -86,6 +86,9 @@ public sealed partial class RequestContext
     /// </summary>
     public void ReleaseBody() => _origin?.Release();
 
+    /// <inheritdoc cref="InboundRequest.LeaveQueue"/>
+    internal void LeaveQueue() => _origin?.LeaveQueue();
+
     /// <summary>Returns an empty response from the <see cref="Spares"/>. Nobody may keep it or its parts after it has been encoded.</summary>
     internal TResponse TakeResponse<TResponse>()
         where TResponse : class, IResponse, IRecyclable, new()

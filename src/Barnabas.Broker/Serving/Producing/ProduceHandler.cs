@@ -33,6 +33,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     private const short AcksAll = -1;
 
     private readonly PartitionTable _partitions;
+    private readonly WriteHold _hold;
     private readonly ProducedTransaction.AskCoordinator _askCoordinator;
     private readonly ValidateSchemas _validate;
     private readonly LeaderHints _hints;
@@ -42,6 +43,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
 
     internal ProduceHandler(
         PartitionTable partitions,
+        WriteHold hold,
         ProducedTransaction.AskCoordinator askCoordinator,
         ValidateSchemas validate,
         LeaderHints hints,
@@ -53,6 +55,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         _hasRoom = hasRoom;
         _stalled = stalled;
         _partitions = partitions;
+        _hold = hold;
         _askCoordinator = askCoordinator;
         _validate = validate;
         _hints = hints;
@@ -118,14 +121,19 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     {
         short acks = request.Acks;
         int timeoutMs = request.TimeoutMs;
+        if (_hold.IsOn && FindHeld(context.ApiVersion, request) is { } held)
+        {
+            // The hold waits for the followers' fetches, which need room in the queue.
+            context.LeaveQueue();
+            return AnswerInOrderAsync(context, acks, timeoutMs, AppendAfterHoldAsync(context, request, held));
+        }
+
         var found = new InlineArray16<Partition?>();
         var admission = Inspect(context.ApiVersion, request, found);
         var validating = admission.Validated is { } validated ? _validate(context, validated, timeoutMs) : null;
         if (admission.TakesLong || validating is not null || admission.Beginning is { NeedsVerification: true })
         {
-            var appending = AppendAfterAsync(context, request, validating, admission);
-            context.HoldNextUntil(appending);
-            return AnswerAfterAsync(context, acks, timeoutMs, new ValueTask<ProducedBatches>(appending));
+            return AnswerInOrderAsync(context, acks, timeoutMs, AppendAfterAsync(context, request, validating, admission));
         }
 
         var appended = AppendAll(context, request, Turn.AtOnce, admission, found);
@@ -133,6 +141,52 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         return appended.IsComplete
             ? new(Answer(context, acks, appended.Response))
             : AnswerAfterAsync(context, acks, timeoutMs, new ValueTask<ProducedBatches>(appended));
+    }
+
+    private ValueTask<ProduceResponse?> AnswerInOrderAsync(RequestContext context, short acks, int timeoutMs, Task<ProducedBatches> appending)
+    {
+        context.HoldNextUntil(appending);
+        return AnswerAfterAsync(context, acks, timeoutMs, new ValueTask<ProducedBatches>(appending));
+    }
+
+    /// <summary>
+    /// Returns the partitions whose handover a request has to wait for, or null. A successor recognizes a repeated batch that has a producer
+    /// id. With acks=0, nothing is repeated, so a wait would only lose more.
+    /// </summary>
+    private List<Partition>? FindHeld(short version, ProduceRequest request)
+    {
+        if (request.Acks == AcksNone)
+        {
+            return null;
+        }
+
+        List<Partition>? held = null;
+        foreach (var topic in request.TopicData)
+        {
+            foreach (var data in topic.PartitionData)
+            {
+                Find(version, topic, data, out var partition);
+                if (partition is { IsHandingOver: true } && RefusedSequences.BatchOf(topic, data) is null)
+                {
+                    (held ??= []).Add(partition);
+                }
+            }
+        }
+
+        return held;
+    }
+
+    /// <summary>The partitions that have been handed over by then refuse their batches.</summary>
+    private async Task<ProducedBatches> AppendAfterHoldAsync(RequestContext context, ProduceRequest request, List<Partition> held)
+    {
+        foreach (Partition partition in held)
+        {
+            await _hold.WaitAsync(partition).ConfigureAwait(false);
+        }
+
+        var admission = Inspect(context.ApiVersion, request, found: []);
+        var validating = admission.Validated is { } validated ? _validate(context, validated, request.TimeoutMs) : null;
+        return await AppendAfterAsync(context, request, validating, admission).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -158,6 +212,8 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     /// </summary>
     private async Task<ProducedBatches> AppendAfterAsync(RequestContext context, ProduceRequest request, Task? validating, Admission admission)
     {
+        // A handover need not wait for a transaction's batches, which have a producer id.
+        using var slow = admission.Beginning is null ? _hold.CountSlowAppend() : default;
         if (validating is not null)
         {
             await validating.ConfigureAwait(false);
@@ -451,6 +507,8 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
 
     private async Task<Task<AppendResult>> NoteRefusalAsync(RequestContext context, RefusedSequences.Batch? batch, Task<Task<AppendResult>> writing)
     {
+        using var slow = _hold.CountSlowAppend();
+
         // An append that still waits for its flush has been written.
         Task<AppendResult> appended = await writing.ConfigureAwait(false);
         if (appended.IsCompletedSuccessfully)
