@@ -80,13 +80,14 @@ var prefix = new Option<string>("--prefix") { Description = "The beginning of th
 var rack = new Option<string>("--rack") { Description = "client.rack of one consumer.", Required = true };
 var groups = new Option<string[]>("--groups") { Description = "Each gets one member.", Required = true, AllowMultipleArgumentsPerToken = true };
 var ids = new Option<string[]>("--transactional-ids") { Description = "Each gets a producer.", Required = true, AllowMultipleArgumentsPerToken = true };
+var busyRate = new Option<int>("--busy-rate") { Description = "Records a second without idempotence.", Required = true };
 var sickness = new Command("sickness", "Runs the clients of sick.sh, and prints what happens to each record.")
 {
-    bootstrap, prefix, rack, groups, ids, rate,
+    bootstrap, prefix, rack, groups, ids, rate, busyRate,
 };
 sickness.SetAction(async (parsed, _) =>
 {
-    var load = new SicknessLoad(parsed.GetValue(bootstrap)!, parsed.GetValue(prefix)!, parsed.GetValue(rate));
+    var load = new SicknessLoad(parsed.GetValue(bootstrap)!, parsed.GetValue(prefix)!, parsed.GetValue(rate), parsed.GetValue(busyRate));
     await load.RunAsync(parsed.GetValue(rack)!, parsed.GetValue(groups)!, parsed.GetValue(ids)!);
 
     // The consumers never end, unless they fail.

@@ -8,8 +8,8 @@ using Barnabas.Client.Records;
 
 namespace Barnabas.ClientLoad;
 
-/// <summary>The five clients of benchmarks/sick.sh. sick/load.py describes their output, and ends the process.</summary>
-internal sealed class SicknessLoad(string servers, string prefix, int rate)
+/// <summary>The six clients of benchmarks/sick.sh. sick/load.py describes their output, and ends the process.</summary>
+internal sealed class SicknessLoad(string servers, string prefix, int rate, int busyRate)
 {
     private const int Partitions = 3;
     private const string AcksAll = "acks-all";
@@ -36,8 +36,9 @@ internal sealed class SicknessLoad(string servers, string prefix, int rate)
             Console.In.ReadToEnd, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         Task[] clients =
         [
-            ProduceAsync(AcksAll, _sending, stop),
-            ProduceAsync("acks-1", _sending with { Acks = Acks.Leader }, stop),
+            ProduceAsync(AcksAll, rate, _sending, stop),
+            ProduceAsync("acks-1", rate, _sending with { Acks = Acks.Leader }, stop),
+            ProduceAsync("busy", busyRate, _sending with { EnableIdempotence = false, LingerMs = 0 }, stop),
             .. transactionalIds.Select((id, index) => TransactAsync(id, index, transactionalIds.Length, stop)),
             ConsumeAsync(Transactions, Transactions, _reading with { IsolationLevel = IsolationLevel.ReadCommitted }),
             ConsumeAsync("rack", AcksAll, _reading with { ClientRack = rack }),
@@ -73,7 +74,7 @@ internal sealed class SicknessLoad(string servers, string prefix, int rate)
     private ProducerRecord<string?, string> Record(string stream, int number) =>
         new($"{prefix}-{stream}", number % Partitions, null, null, $"{number}");
 
-    private async Task ProduceAsync(string stream, ProducerOptions options, Task stop)
+    private async Task ProduceAsync(string stream, int perSecond, ProducerOptions options, Task stop)
     {
         await using var producer = new KafkaProducer<string?, string>(options);
 
@@ -82,7 +83,7 @@ internal sealed class SicknessLoad(string servers, string prefix, int rate)
         TimeSpan began = Now;
         for (int number = 0; !stop.IsCompleted; number++)
         {
-            TimeSpan due = began + TimeSpan.FromSeconds((double)number / rate);
+            TimeSpan due = began + TimeSpan.FromSeconds((double)number / perSecond);
             await DelayUntilAsync(due);
             var record = Record(stream, number);
             Note("due", stream, record.Value, due);

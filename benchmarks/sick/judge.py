@@ -17,6 +17,10 @@ SESSION_SECONDS = 9
 # Here the leader doubts that it still leads, so acks=1 may wait as long as acks=all.
 DOUBTFUL_TROUBLES = {"stalls", "slow-disk", "cut"}
 
+# A retry without idempotence may double a record, except at a clean stop.
+IDEMPOTENT_PRODUCERS = {"acks-all", "transactions"}
+PRODUCERS = IDEMPOTENT_PRODUCERS | {"acks-1", "busy"}
+
 
 def _allowed_loss(cell: dict) -> int:
     """Of a producer with acks=1."""
@@ -49,7 +53,7 @@ def _judge_cell(cell: dict, others: list[dict]) -> Iterator[str]:
             where = f"{cell['trouble']}, {client}, {library}"
             if figures["lost"] and client != "acks-1":
                 yield f"{where}: {figures['lost']} records lost"
-            if figures["doubled"] and client in ("acks-all", "transactions"):
+            if figures["doubled"] and client in (PRODUCERS if cell["trouble"] == "restart" else IDEMPOTENT_PRODUCERS):
                 yield f"{where}: {figures['doubled']} records doubled"
             for other in others:
                 yield from (f"{where}: {text} with {other['broker']}" for text in _compare(cell, other, library, client))

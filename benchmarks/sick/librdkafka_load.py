@@ -1,4 +1,4 @@
-"""The five clients with librdkafka. load.py describes them and their output; SicknessLoad.cs has them with our client."""
+"""The six clients with librdkafka. load.py describes them and their output; SicknessLoad.cs has them with our client."""
 import argparse
 import itertools
 import os
@@ -20,7 +20,8 @@ for option in ("--bootstrap-server", "--prefix", "--rack"):
     parser.add_argument(option, required=True)
 for option in ("--groups", "--transactional-ids"):
     parser.add_argument(option, required=True, nargs="+")
-parser.add_argument("--rate", required=True, type=int)
+for option in ("--rate", "--busy-rate"):
+    parser.add_argument(option, required=True, type=int)
 options = parser.parse_args()
 # The default backoff grows to 10 s, so chance would decide when a client finds a node that has returned.
 common = {"bootstrap.servers": options.bootstrap_server, "log_level": 0, "reconnect.backoff.max.ms": 1000}
@@ -32,14 +33,14 @@ def note(event: str, stream: str, number: int, moment: float | None = None) -> N
     os.write(sys.stdout.fileno(), f"{event} {stream} {number} {moment or time.monotonic():.4f}\n".encode())
 
 
-def produce(stream: str, own: dict) -> None:
+def produce(stream: str, rate: int, own: dict) -> None:
     def on_delivery(error: object, message: Message) -> None:
         note("failed" if error else "acknowledged", stream, int(message.value()))
 
     producer = Producer(common | own | {"on_delivery": on_delivery})
     began = time.monotonic()
     for number in itertools.takewhile(lambda _: not stopping.is_set(), itertools.count()):
-        due = began + number / options.rate
+        due = began + number / rate
         while (early := due - time.monotonic()) > 0:
             producer.poll(max(early, 0.001))
         note("due", stream, number, due)
@@ -123,8 +124,10 @@ def start(client: Callable[..., None], *arguments: object) -> None:
     threading.Thread(target=client, args=arguments).start()
 
 
-start(produce, "acks-all", {"enable.idempotence": True})
-start(produce, "acks-1", {"acks": 1})
+start(produce, "acks-all", options.rate, {"enable.idempotence": True})
+start(produce, "acks-1", options.rate, {"acks": 1})
+# Without a limit on the requests in flight, their backlog at a slow disk would outlast the trouble.
+start(produce, "busy", options.busy_rate, {"enable.idempotence": False, "linger.ms": 0, "max.in.flight": 5})
 for index, one in enumerate(options.transactional_ids):
     start(transact, index, one)
 start(consume, "transactions", "transactions", {"isolation.level": "read_committed"})

@@ -1,4 +1,4 @@
-"""Runs the five clients of one library in a process, and works out what they have seen.
+"""Runs the six clients of one library in a process, and works out what they have seen.
 
 Each record holds a number, and goes to the partition that the number modulo 3 names. The process prints a line
 "EVENT STREAM NUMBER SECONDS", by the monotonic clock, when a record is due, acknowledged, failed, read or committed.
@@ -32,6 +32,7 @@ class Client(NamedTuple):
 CLIENTS = {
     "acks-all": Client("acks-all", "acknowledged", ["acks-all"]),
     "acks-1": Client("acks-1", "acknowledged", ["acks-1"]),
+    "busy": Client("busy", "acknowledged", ["busy"]),
     "transactions": Client("transactions", "read", ["transactions"]),
     "group": Client("acks-all", "committed", [f"group-{index}" for index in range(len(NODES))]),
     "rack": Client("acks-all", "read", ["rack"]),
@@ -58,6 +59,7 @@ class Load:
         self._transactional_ids = cluster.spread_ids(wire.TRANSACTION, prefix)
         self._command = [
             *command, "--bootstrap-server", SERVERS, "--prefix", prefix, "--rack", rack(node), "--rate", str(settings.RATE),
+            "--busy-rate", str(settings.BUSY_RATE),
             "--groups", *cluster.spread_ids(wire.GROUP, prefix), "--transactional-ids", *self._transactional_ids]
         self._output = logs / f"{prefix}.events"
         self._errors = logs / f"{prefix}.log"

@@ -15,6 +15,7 @@ WARM_UP = _number("WARM_UP", 3)
 JVM_WARM_UP = _number("JVM_WARM_UP", 10)
 LIMIT = _number("LIMIT", 30)
 RATE = int(_number("RATE", 15))
+BUSY_RATE = int(_number("BUSY_RATE", 600))
 TROUBLES = os.environ.get("TROUBLES", "").split()
 IS_CONTROLLER_SICK = os.environ.get("SICK") == "controller"
 LIBRDKAFKA = dict(setting.split("=", 1) for setting in os.environ.get("LIBRDKAFKA", "").split())

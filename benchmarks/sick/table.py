@@ -1,10 +1,11 @@
 """The cells as a Markdown table: a row for each trouble and broker."""
 from typing import Callable, Iterator
 
-CLIENTS = {"acks-all": "`acks=all`", "acks-1": "`acks=1`", "transactions": "transactions", "group": "group", "rack": "rack"}
+CLIENTS = {
+    "acks-all": "`acks=all`", "acks-1": "`acks=1`", "busy": "busy", "transactions": "transactions", "group": "group", "rack": "rack"}
 COLUMNS = ["trouble", "broker", *CLIENTS.values(), "median, ms", "lost", "doubled", "under-replicated, s"]
 LEGEND = """\
-The five clients' columns have the longest wait in seconds. Each pair is librdkafka / our client.
+The six clients' columns have the longest wait in seconds. Each pair is librdkafka / our client.
 † The wait ended only after the trouble had, so a longer trouble may make it longer. > It had not ended when the measurement did.
 The median is that of `acks=all` in the trouble's last 3 s. Lost and doubled records are of `acks=1`, unless a client is named."""
 
