@@ -20,7 +20,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     private SchemaCodec? _forPrefix, _forHeader;
     private SubjectUse? _subjectUse;
     private bool? _takesText;
-    private bool _isPlain;
+    private bool _isPlain, _mayLackSchema;
 
     /// <summary>Receives the name of the schema each time that text is encoded.</summary>
     public Action<string>? OnEncoded { get; init; }
@@ -51,7 +51,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     /// <summary>Whether the topic has a subject, but the newest parts are plain, and the user has not decided.</summary>
     private bool IsSubjectInDoubt => !options.RequiresRegistry && _chosenType is null && schemas?.Latest is not null && NamesSchemas == false;
 
-    private SubjectUse Use => _subjectUse ??= options.Sample.History?.Tally(isKey)?.Judge(IsDescribed()) ?? SubjectUse.Unclear;
+    private SubjectUse Use => _subjectUse ??= JudgeUse();
 
     private bool IsSubjectUnused => IsSubjectInDoubt && Use == SubjectUse.Unused;
 
@@ -74,7 +74,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     private bool HasSchema => _chosenType is not null || schemas?.Latest is not null || Format.Types is not [];
 
     /// <summary>False once it is known that such text is sent as it is.</summary>
-    public bool Encodes(byte[]? text) => text is not null && !options.IsRaw && !_isPlain;
+    public bool Encodes(byte[]? text) => text is not null && !options.IsRaw && !(_isPlain && _mayLackSchema);
 
     /// <summary>Whether text has to be JSON, so that it cannot be blank.</summary>
     /// <exception cref="FormatException">The schema is unknown.</exception>
@@ -100,12 +100,14 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
                 schemas.CheckRules();
             }
 
-            return part switch
+            byte[]? result = part switch
             {
                 { Bytes: { } bytes } => Exact(part, bytes, headers),
                 { Text: { } text } when !options.IsRaw => FromText(part, text, headers, isExported),
                 _ => part.Text,
             };
+            CheckUnencoded(result, headers);
+            return result;
         }
         catch (EncryptionRuleException e)
         {
@@ -131,6 +133,22 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         {
             throw UnknownSchema(e);
         }
+    }
+
+    /// <summary>A record's subject does not say whether it is for keys, so only values are held to all such subjects.</summary>
+    private void CheckUnencoded(byte[]? bytes, Headers headers)
+    {
+        if (_mayLackSchema || options.IsRaw || bytes is not [_, ..] || TryFrame(bytes, headers, out _))
+        {
+            return;
+        }
+
+        if (!isKey)
+        {
+            schemas?.CheckRulesOfAllTypes();
+        }
+
+        _mayLackSchema = true;
     }
 
     private FormatException UnknownSchema(Exception cause) =>
@@ -195,6 +213,14 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
 
         warn(UsedSubject);
         return BySchema(part, text, headers);
+    }
+
+    /// <summary>However many older parts are encoded, the readers of a long plain end may no longer parse a schema's prefix.</summary>
+    private SubjectUse JudgeUse()
+    {
+        TopicHistory? history = options.Sample.History;
+        SubjectUse use = history?.Tally(isKey)?.Judge(IsDescribed()) ?? SubjectUse.Unclear;
+        return use == SubjectUse.Used && history!.CountPlainEnd(isKey) >= FormatTally.Odds ? SubjectUse.Unclear : use;
     }
 
     /// <summary>Whether the subject describes the newest plain parts as they are, which only a JSON Schema can.</summary>

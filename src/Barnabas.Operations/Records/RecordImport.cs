@@ -30,7 +30,10 @@ internal sealed class RecordImport
 
         TargetSchemas? SchemasOf(string part) => registry is null
             ? null
-            : new TargetSchemas(registry, $"{options.Topic}-{part}", Warn, cancellation) { BeforeParsing = options.BeforeParsing };
+            : new TargetSchemas(registry, options.Topic, $"{options.Topic}-{part}", Warn, cancellation)
+            {
+                BeforeParsing = options.BeforeParsing,
+            };
     }
 
     public required int PartitionCount { get; init; }

@@ -6,7 +6,8 @@ using Barnabas.Schemas.Wire;
 namespace Barnabas.Operations.Records;
 
 /// <summary>Looks up the schemas for the keys or the values of a target topic, each once. Blocks; owned by one thread.</summary>
-internal sealed class TargetSchemas(RegistryClient registry, string subject, Action<string> warn, CancellationToken cancellation)
+internal sealed class TargetSchemas(
+    RegistryClient registry, string topic, string subject, Action<string> warn, CancellationToken cancellation)
 {
     /// <summary>Arbitrary bytes can seem to name any number of ids.</summary>
     private const int MaxIds = 1000;
@@ -14,7 +15,8 @@ internal sealed class TargetSchemas(RegistryClient registry, string subject, Act
     private readonly Dictionary<SchemaId, RemoteSchema?> _byId = [];
     private readonly Dictionary<SchemaId, RemoteVersion?> _versions = [];
     private readonly HashSet<RemoteSchema> _parsed = [];
-    private readonly HashSet<RemoteSchema> _writable = [];
+    private readonly HashSet<(RemoteSchema, string? Message)> _writable = [];
+    private readonly RecordSubjects _recordSubjects = new(registry, topic, subject, cancellation);
     private Lazy<RemoteVersion?>? _latest;
     private RegistryException? _outage;
     private bool _isLatestWritable;
@@ -111,22 +113,35 @@ internal sealed class TargetSchemas(RegistryClient registry, string subject, Act
     }
 
     /// <summary>Call this before encoding. It warns of the rules that are not executed.</summary>
-    /// <exception cref="EncryptionRuleException">The subject or the schema demands encryption.</exception>
+    /// <exception cref="EncryptionRuleException">The schema, or a subject of its records, demands encryption.</exception>
     public void CheckRules(SchemaCodec codec)
     {
         CheckRules();
-        if (codec.Registered.Source.Rules is [] || _writable.Contains(codec.Registered))
+        if (_writable.Contains((codec.Registered, codec.Message)))
         {
             return;
         }
 
         var check = new RuleCheck(registry, codec.Subject ?? subject, cancellation) { Owner = codec.Subject ?? codec.Name };
-        foreach (DataRule rule in Blocking.Wait(() => check.CheckAsync(codec.Registered.Source)))
+        DataRule[] skipped = Blocking.Wait(() => check.CheckAsync(codec.Registered.Source));
+        Blocking.Wait(() => _recordSubjects.CheckAsync(codec));
+        foreach (DataRule rule in skipped)
         {
             warn(rule.NotExecutedFor(check.Owner));
         }
 
-        _writable.Add(codec.Registered);
+        _writable.Add((codec.Registered, codec.Message));
+    }
+
+    /// <summary>Call this before the first value goes to the topic without a schema.</summary>
+    /// <exception cref="EncryptionRuleException">The subject of one of the topic's types demands encryption.</exception>
+    public void CheckRulesOfAllTypes()
+    {
+        if (Outage is null)
+        {
+            Blocking.Wait(() => _recordSubjects.CheckAllAsync(
+                (schema, type) => Parse(schema).Name == type || TypeChoice.HasMessage(schema.Parsed, type)));
+        }
     }
 
     private SchemaCodec CodecOf(RemoteVersion version, RemoteSchema schema, bool prefersGuid)

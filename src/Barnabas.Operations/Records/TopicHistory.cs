@@ -20,6 +20,8 @@ internal sealed class TopicHistory(BatchReader reader, TopicHistory.Log[] logs, 
 
     private delegate void RecordAction(in Record record);
 
+    private delegate void PartitionAction(int partition, in Record record);
+
     /// <summary>Whether a partition is missing from the logs because its offsets are unknown.</summary>
     public bool HasGaps { get; init; }
 
@@ -28,6 +30,9 @@ internal sealed class TopicHistory(BatchReader reader, TopicHistory.Log[] logs, 
 
     /// <summary>Null if reading has failed.</summary>
     public FormatTally? Tally(bool isKey) => Blocking.Wait(() => TallyAsync(isKey));
+
+    /// <summary>How many plain keys or values follow the last encoded one. It may stop counting at <see cref="FormatTally.Odds"/>.</summary>
+    public int CountPlainEnd(bool isKey) => Blocking.Wait(() => ReadPlainEndAsync(isKey)).Count;
 
     private async Task<FormatTally?> TallyAsync(bool isKey)
     {
@@ -56,12 +61,46 @@ internal sealed class TopicHistory(BatchReader reader, TopicHistory.Log[] logs, 
         return hasFailed && tally.Plain + tally.Encoded == 0 ? null : tally;
     }
 
+    private async Task<PlainEnd> ReadPlainEndAsync(bool isKey)
+    {
+        var end = new PlainEnd();
+        var cursors = logs.Take(TopicSample.MaxPartitions).Select(static log => new Cursor(log, FormatTally.Odds));
+        await ReadBackAsync(cursors, Take, wantsMore: static () => true, isDone: end.IsKnown).ConfigureAwait(false);
+        return end;
+
+        void Take(int partition, in Record record)
+        {
+            if (!(isKey ? record.KeySpan : record.ValueSpan).IsEmpty)
+            {
+                end.Add(partition, record.Offset, record.Timestamp, SampledPart.Of(record, isKey).TryFrame(out _));
+            }
+        }
+    }
+
     private async Task<KeyPlaces> SearchAsync(KeyHashes? wanted)
     {
-        _readBytes = 0;
         var found = new KeyPlaces();
-        var cursors = logs.ToDictionary(static log => log.Id, static log => new Cursor(log));
-        bool hasGaps = HasGaps || topic.Leaders.Count < topic.PartitionCount;
+        var cursors = logs.Select(static log => new Cursor(log, FirstStep));
+        bool hasReadAll = await ReadBackAsync(cursors, Take, () => found.Count < MaxSearchedKeys, isDone: static _ => false)
+            .ConfigureAwait(false);
+        found.IsComplete = hasReadAll && !HasGaps && topic.Leaders.Count >= topic.PartitionCount;
+        return found;
+
+        void Take(int partition, in Record record)
+        {
+            if (!record.KeySpan.IsEmpty && KeyHashes.Of(record.KeySpan) is var key && (wanted is null || key == wanted))
+            {
+                found.Add(key, new KeyPlaces.Newest(partition, record.Offset, record.HasValue));
+            }
+        }
+    }
+
+    /// <summary>Asks <paramref name="isDone"/> after each step of a partition. Returns false after a failure, or at a limit.</summary>
+    private async Task<bool> ReadBackAsync(IEnumerable<Cursor> all, PartitionAction take, Func<bool> wantsMore, Func<int, bool> isDone)
+    {
+        _readBytes = 0;
+        var cursors = all.ToDictionary(static cursor => cursor.Place.Partition);
+        bool hasGaps = false;
         bool hasAdvanced = true;
         long began = time.GetTimestamp();
         while (cursors.Count > 0 && hasAdvanced && HasRoom() && time.GetElapsedTime(began) < topic.Timeout)
@@ -78,23 +117,18 @@ internal sealed class TopicHistory(BatchReader reader, TopicHistory.Log[] logs, 
             }
         }
 
-        found.IsComplete = cursors.Count == 0 && !hasGaps && HasRoom();
-        return found;
+        return cursors.Count == 0 && !hasGaps && HasRoom();
 
-        bool HasRoom() => _readBytes < MaxSearchedBytes && found.Count < MaxSearchedKeys;
+        bool HasRoom() => _readBytes < MaxSearchedBytes && wantsMore();
 
         void Take(BatchReader.Place place, FetchResponse.PartitionData data)
         {
             Cursor cursor = cursors[place.Partition];
-            long next = Read(data, place.Offset, cursor.StepEnd, HasRoom, (in record) =>
-            {
-                if (!record.KeySpan.IsEmpty && KeyHashes.Of(record.KeySpan) is var key && (wanted is null || key == wanted))
-                {
-                    found.Add(key, new KeyPlaces.Newest(place.Partition.Partition, record.Offset, record.HasValue));
-                }
-            }, onUnreadable: () => hasGaps = true);
+            int partition = place.Partition.Partition;
+            long next = Read(
+                data, place.Offset, cursor.StepEnd, HasRoom, (in record) => take(partition, record), onUnreadable: () => hasGaps = true);
             hasAdvanced |= next > place.Offset;
-            if (next > place.Offset && !cursor.Advance(next))
+            if ((next >= cursor.StepEnd && isDone(partition)) || (next > place.Offset && !cursor.Advance(next)))
             {
                 cursors.Remove(place.Partition);
             }
@@ -145,9 +179,9 @@ internal sealed class TopicHistory(BatchReader reader, TopicHistory.Log[] logs, 
         public BatchReader.Place At(long offset) => new(Id, Leader, offset, TopicSample.PartitionBytes);
     }
 
-    private sealed class Cursor(Log log)
+    private sealed class Cursor(Log log, int firstStep)
     {
-        private long _stepStart = Math.Max(log.Start, log.End - FirstStep);
+        private long _stepStart = Math.Max(log.Start, log.End - firstStep);
         private long? _next;
 
         public long StepEnd { get; private set; } = log.End;

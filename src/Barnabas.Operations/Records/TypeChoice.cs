@@ -135,10 +135,7 @@ internal sealed class TypeChoice(string part, ImportOptions options, TargetSchem
         return only.Codec;
     }
 
-    private static SchemaCodec WithMessage(SchemaCodec codec, string? message) =>
-        message is null ? codec : codec with { Message = message, Name = $"{message} in {codec.Name}" };
-
-    private static bool HasMessage(ParsedSchema schema, string name)
+    public static bool HasMessage(ParsedSchema schema, string name)
     {
         try
         {
@@ -149,6 +146,9 @@ internal sealed class TypeChoice(string part, ImportOptions options, TargetSchem
             return false;
         }
     }
+
+    private static SchemaCodec WithMessage(SchemaCodec codec, string? message) =>
+        message is null ? codec : codec with { Message = message, Name = $"{message} in {codec.Name}" };
 
     private static string NamesOf(RecordType[] types) => string.Join(", ", types.Select(static type => type.Name).Order(StringComparer.Ordinal));
 

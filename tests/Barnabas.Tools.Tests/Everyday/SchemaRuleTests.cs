@@ -52,6 +52,63 @@ public sealed class SchemaRuleTests : Workstation
         Assert.Empty(await ReadAsync("orders"));
     }
 
+    [Theory]
+    [InlineData("orders-Customer")]
+    [InlineData("Customer")]
+    [InlineData("customers-value")]
+    public async Task A_rule_that_is_newer_than_the_topics_records_counts(string subject)
+    {
+        int old = await AddAsync(subject, Plain, rule: null);
+        await LinesAsync($"{Produce} --value-schema {subject}", Line);
+        await AddAsync(subject, Tagged, Encrypting);
+        (string Command, string Input)[] attempts =
+        [
+            (Produce, Line),
+            ($"{Produce} --value-schema Customer", Line),
+            ($"{Produce} --value-schema {old}", Line),
+            ($"{Produce} --input json", $$$"""{"value":{{{Line}}},"valueSchema":{"id":{{{old}}}}}"""),
+        ];
+
+        foreach (var (command, input) in attempts)
+        {
+            Assert.Contains($"'hide' (ENCRYPT) of {subject} demands encryption", await ErrorAsync(command, input));
+        }
+
+        Assert.Single(await ReadAsync("orders"));
+    }
+
+    [Theory]
+    [InlineData("", Line)]
+    [InlineData("", $"\0\0\0\0\u0001\0\n{Line}")]
+    [InlineData("--input json", """{"valueBase64":"MTIzNA=="}""")]
+    public async Task A_value_without_a_schema_is_refused_if_a_type_of_the_topic_is_encrypted(string flags, string input)
+    {
+        await AddAsync("orders-Customer", Tagged, Encrypting);
+
+        Assert.Contains("'hide' (ENCRYPT) of orders-Customer", await ErrorAsync($"{Produce} {flags}", input));
+
+        Assert.All(await ReadAsync("orders"), static record => Assert.Equal(0, record.Value![0]));
+    }
+
+    [Fact]
+    public async Task Rules_of_other_topics_and_other_types_stop_nothing()
+    {
+        await AddAsync("orders-eu-Customer", Plain, rule: null);
+        foreach (string subject in new[] { "orders-eu-Customer", "orders-eu-value", "orders-archive", "Customer" })
+        {
+            await AddAsync(subject, Tagged, Encrypting);
+        }
+
+        await LinesAsync(Produce, "text");
+        int shared = await AddAsync("orders-Customer", Plain, rule: null);
+        await AddAsync("orders-Payment", Tagged.Replace("Customer", "Payment"), Encrypting);
+        await LinesAsync($"{Produce} --value-schema {shared} --key ann", Line);
+        await LinesAsync($"{Produce} --key ann --null-marker NULL", "NULL");
+        await LinesAsync("produce orders --raw", "text");
+
+        Assert.Equal(4, (await ReadAsync("orders")).Length);
+    }
+
     [Fact]
     public async Task Encoded_records_are_still_copied()
     {

@@ -293,6 +293,9 @@ public sealed class TopicFormatTests : Workstation
     [Theory]
     [InlineData(0, 1, "too few to overrule")]
     [InlineData(200, 10, "too few to overrule")]
+    [InlineData(200, 19, "too few to overrule")]
+    [InlineData(200, 20, "--value-schema orders-value. Add --raw")]
+    [InlineData(1000, 500, "--value-schema orders-value. Add --raw")]
     [InlineData(0, 20, "orders-value is not used")]
     [InlineData(1, 60, "orders-value is not used")]
     [InlineData(10, 30, "--value-schema orders-value. Add --raw")]
@@ -310,6 +313,26 @@ public sealed class TopicFormatTests : Workstation
         Assert.Contains(message, result.Error);
         byte[][] first = message.Contains("--raw") ? [] : [message.Contains("not used") ? text : encoded];
         Assert.Equal([.. first, encoded, encoded], (await ReadAsync("orders")).Skip(older + plain).Select(static one => one.Value));
+    }
+
+    [Theory]
+    [InlineData(false, "too few to overrule")]
+    [InlineData(true, "--value-schema orders-value. Add --raw")]
+    public async Task Plain_records_of_another_partition_count_if_they_are_newer_than_the_last_encoded_one(bool areNewer, string message)
+    {
+        await using var http = await ServeAsync();
+        byte[] encoded = [.. await RegisterAsync("orders-value", RecordOf("Placed")), 2, .. "b"u8], text = Encoding.UTF8.GetBytes(Line);
+        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        await using var producer = Kafka.CreateProducer<byte[]?, byte[]?>();
+        await SendAsync(partition: 0, count: 200, ageMs: 2000, encoded);
+        await SendAsync(partition: 0, count: 10, ageMs: 0, text);
+        await SendAsync(partition: 1, count: 10, ageMs: areNewer ? 1000 : 3000, text);
+        await SendAsync(partition: 1, count: 50, ageMs: 0, value: null);
+
+        Assert.Contains(message, (await RunAsync("produce orders -p 0", text)).Error);
+
+        Task SendAsync(int partition, int count, int ageMs, byte[]? value) =>
+            Task.WhenAll(Enumerable.Range(0, count).Select(_ => producer.SendAsync(new("orders", partition, now - ageMs, null, value))));
     }
 
     [Fact]
