@@ -1,4 +1,6 @@
+using Barnabas.Broker.Backups;
 using Barnabas.Broker.Restoring;
+using Barnabas.Protocol.Copying;
 using Barnabas.Tools.Running;
 using static Barnabas.Broker.Restoring.RestoreWords;
 
@@ -35,7 +37,13 @@ internal static class RecoveryPreview
         string places = shifts.ToList() is [_, ..] some ? $" from {string.Join(", ", some)}" : "";
         run.Results.Tell($"{name} was created again. Its new records stay in their partitions, and follow the old ones{places}. "
             + "The settings are those of the deleted topic.");
-        int count = (isNewcomer ? present!.Topic : chain.Parts[^1].Topic).Partitions.Count;
+        SavedTopic later = isNewcomer ? present!.Topic : chain.Parts[^1].Topic;
+        if (DroppedSettings(later, first.Topic) is [_, ..] dropped)
+        {
+            run.Results.Tell($"These settings of the new topic are dropped: {string.Join(", ", dropped)}.");
+        }
+
+        int count = later.Partitions.Count;
         if (count != first.Partitions.Count)
         {
             run.Results.Tell($"The deleted topic had {Count(first.Partitions.Count, "partition")}, and the new one {count}. "
@@ -50,4 +58,12 @@ internal static class RecoveryPreview
         GroupRestore.Preview(run, groups);
         run.Results.Tell("This was a dry run, so nothing has changed.");
     }
+
+    private static string[] DroppedSettings(SavedTopic later, SavedTopic deleted) =>
+    [
+        .. from setting in later.Settings
+           where setting.Key != MirrorSetting.Key && deleted.Settings.GetValueOrDefault(setting.Key) != setting.Value
+           orderby setting.Key
+           select $"{setting.Key}={setting.Value}",
+    ];
 }

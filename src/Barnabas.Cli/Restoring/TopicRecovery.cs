@@ -36,8 +36,9 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
 
     private Presenter Results => site.Run.Results;
 
-    public static ToolException Occupied(string name) =>
-        new($"The cluster has a topic {name}, and a restore never overwrites a topic. Choose another name with --as.");
+    public static ToolException Occupied(string name) => new(
+        $"The cluster has a topic {name}, and a restore never overwrites a topic. Choose another name with --as. If {name} was deleted "
+        + $"by mistake and created again, barnabas undo {name} --config FILE brings back the old records, and keeps the new ones.");
 
     /// <param name="chain">As it was previewed.</param>
     /// <param name="groups">Those of the chain.</param>

@@ -53,14 +53,9 @@ internal sealed class TopicRestore(Connection connection)
         var plan = new Plan(mark, new TopicChain([copy]), Replaced: null);
         if (site is not null && name == saved)
         {
-            try
-            {
-                plan = await InPlaceAsync(site, plan, all, live).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (MayDoWithout(request, failure))
-            {
-                WarnOfNoCluster(run, failure);
-            }
+            plan = live is null
+                ? await WithFollowersAsync(site, plan, all).ConfigureAwait(false)
+                : plan with { Replaced = live.Topic.Id == mark.Source && mark.Since is not null ? live : null };
         }
 
         RestoredRanges previewed = RecoveryPreview.Show(run, plan.Chain, plan.Replaced, request.IsDryRun);
@@ -100,33 +95,24 @@ internal sealed class TopicRestore(Connection connection)
     }
 
     /// <summary>
-    /// Under its own name, a topic may replace the live one, and is followed by those that clients have created.
+    /// An interrupted undo may have deleted a later topic of this name. Without that topic's records, the result would look like a
+    /// finished undo, and they would never come back.
     /// </summary>
-    private static async Task<Plan> InPlaceAsync(RestoreSite site, Plan plan, TopicHistory all, TopicState? live)
+    private static async Task<Plan> WithFollowersAsync(RestoreSite site, Plan plan, TopicHistory all)
     {
         RestoreMark mark = plan.Mark;
-        if (live?.Topic.Id == mark.Source)
-        {
-            return mark.Since is null ? plan : plan with { Replaced = live };
-        }
-
         bool isEarlierState = site.Request.AtMs is not null || all.Of(mark.Source).States.Any(state => state.Kept.Round > mark.Point);
-        bool hasFollowers = live is not null || all.States.Any(state => state.Follows(mark.Source));
+        bool hasFollowers = all.States.Any(state => state.Follows(mark.Source));
         if (isEarlierState || !hasFollowers || site.ClusterId != plan.Chain.First.Point.Cluster.ClusterId)
         {
             return plan;
         }
 
         mark = mark with { Since = mark.Since ?? mark.Point, Point = null };
-        TopicChain chain = await TopicChain.JoinAsync(site.Segments, all.Points, site.Name, mark, live?.Topic.Id, site.Run.Cancellation)
+        TopicChain chain = await TopicChain.JoinAsync(site.Segments, all.Points, site.Name, mark, presentId: null, site.Run.Cancellation)
             .ConfigureAwait(false);
-        return live is null || await IsNewcomerAsync(site, chain, live).ConfigureAwait(false) ? new Plan(mark, chain, live) : plan;
+        return new Plan(mark, chain, Replaced: null);
     }
-
-    private static async Task<bool> IsNewcomerAsync(RestoreSite site, TopicChain chain, TopicState live) =>
-        await site.Present.MarkAsync().ConfigureAwait(false) is { } mark
-            ? mark.IsHold
-            : !await site.IsRestoredAsync(chain, live).ConfigureAwait(false);
 
     /// <summary>Returns the topic to replace with its settings, or null if the name is free.</summary>
     private static async Task<TopicState?> RequireReplaceableAsync(RestoreSite site, TopicState? previewed)
@@ -146,13 +132,6 @@ internal sealed class TopicRestore(Connection connection)
             ? TopicRecovery.Occupied(site.Name)
             : new ToolException($"Another restore holds {site.Name}, or was interrupted. {RestoreText.Remedy(site.Name)}");
     }
-
-    /// <summary>A dry run needs no cluster, and no rights in it.</summary>
-    private static bool MayDoWithout(RestoreRequest request, Exception failure) =>
-        request.IsDryRun && failure is ToolException or UsageException or KafkaException;
-
-    private static void WarnOfNoCluster(Invocation run, Exception failure) => run.Context.Error.WriteLine(
-        $"The preview is not compared with the cluster, so it may lack the latest gaps. {failure.Message}");
 
     private static async Task<TopicCopy> JoinAsync(
         RemoteSegments segments, PointHistory points, string name, long sinceMs, CancellationToken cancellation)
@@ -177,12 +156,17 @@ internal sealed class TopicRestore(Connection connection)
         catch (Exception failure)
         {
             await (admin?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
-            if (!MayDoWithout(request, failure))
+
+            // A dry run needs no cluster, and no rights in it.
+            if (!request.IsDryRun || failure is not (ToolException or UsageException or KafkaException))
             {
                 throw;
             }
 
-            WarnOfNoCluster(run, failure);
+            string reason = failure is ToolException
+                ? "A dry run needs no cluster. To compare with a running one, name it with --bootstrap-server or --profile."
+                : failure.Message;
+            run.Context.Error.WriteLine($"The preview is not compared with the cluster, so it may lack the latest gaps. {reason}");
             return (null, null);
         }
     }

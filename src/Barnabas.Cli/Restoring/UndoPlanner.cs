@@ -66,8 +66,8 @@ internal sealed class UndoPlanner(string name, string cluster, IReadOnlyList<Top
 
         if (present is not null && OfPresent(deletions) is { } plan)
         {
-            string hint = $"An earlier topic {name} was deleted. To bring that back too, "
-                + $"run barnabas restore --topic {name} --point {_deleted?.Kept.Round} afterwards.";
+            string hint = $"An earlier topic {name} was deleted. For a copy of that topic, "
+                + $"run barnabas restore --topic {name} --point {_deleted?.Kept.Round} --as NAME.";
             return ofDeleted is null ? plan : plan with { Findings = [.. plan.Findings, hint] };
         }
 

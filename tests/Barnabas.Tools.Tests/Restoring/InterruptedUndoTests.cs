@@ -99,6 +99,31 @@ public sealed class InterruptedUndoTests
     }
 
     [Fact]
+    public async Task Restore_leaves_a_held_topic_to_undo()
+    {
+        await using var site = await MistakeAsync(wasDeleted: true);
+        await using var killed = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Held);
+
+        var refused = await UndoPageTests.RunAsync(site, "restore --topic orders --yes --config config/server.properties");
+
+        Assert.Contains("Finish the restore with barnabas undo orders", refused.Failed().Error);
+        (await site.UndoAsync()).Succeeded();
+        Assert.Equal(All, await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task Restore_also_brings_back_the_later_topic_that_a_killed_undo_has_deleted()
+    {
+        await using var site = await MistakeAsync(wasDeleted: true);
+        await using var killed = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
+        await site.UntilGoneAsync("orders");
+
+        (await UndoPageTests.RunAsync(site, "restore --topic orders --since start --config config/server.properties")).Succeeded();
+
+        Assert.Equal(All, await site.ReadAsync(Orders));
+    }
+
+    [Fact]
     public async Task A_refusal_after_the_deletion_says_that_the_restore_is_unfinished()
     {
         await using var site = await MistakeAsync(wasDeleted: false);

@@ -55,10 +55,43 @@ public sealed class UndoTests
         Assert.Equal(["orders-1 has offsets 2 to 2.", "orders-1 has a gap: no restore point has offsets 0 to 1."], lines[^2..]);
     }
 
-    [Theory]
-    [InlineData("undo orders")]
-    [InlineData("restore --topic orders")]
-    public async Task A_new_topic_with_more_partitions_transactions_and_groups_follows_the_deleted_one(string command)
+    [Fact]
+    public async Task Only_undo_replaces_a_topic_that_was_created_again_and_it_names_the_settings_that_it_drops()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 1, ("compression.type", "lz4"));
+        await site.WriteAsync(Orders, "a0");
+        await site.DeleteOrdersAsync();
+        await site.Kafka.CreateTopicAsync("orders", 1, ("compression.type", "lz4"), ("max.message.bytes", "5000000"));
+        await site.WriteAsync(Orders, "b0");
+
+        foreach (string command in new[] { "restore --topic orders --yes", "restore --topic orders --since start --yes" })
+        {
+            Assert.Matches("never overwrites.*barnabas undo orders", (await RunAsync(site, command)).Failed().Error);
+        }
+
+        Assert.Equal([(0, "b0")], await site.ReadAsync(Orders));
+        Assert.Contains("are dropped: max.message.bytes=5000000.", (await site.UndoAsync("--dry-run")).Succeeded().Out);
+        (await site.UndoAsync()).Succeeded();
+        Assert.Equal([(0, "a0"), (1, "b0")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task A_dry_run_without_a_cluster_does_not_advise_starting_one()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.WriteAsync(Orders, "a0");
+        await site.NextPointAsync();
+        string[] flags = ["--topic", "orders", "--dry-run", "--bootstrap-server", $"127.0.0.1:{Ports.Next()}"];
+
+        ToolResult preview = (await OurTool.RunAsync("restore", [.. flags, "--config", site.WriteConfiguration(1)])).Succeeded();
+
+        Assert.Contains("A dry run needs no cluster", preview.Error);
+        Assert.DoesNotContain("server start", preview.Error);
+    }
+
+    [Fact]
+    public async Task A_new_topic_with_more_partitions_transactions_and_groups_follows_the_deleted_one()
     {
         await using var site = await LostCluster.StartAsync(1);
         await site.Kafka.CreateTopicAsync("orders", 1);
@@ -81,14 +114,14 @@ public sealed class UndoTests
         await site.CommitAsync(3);
         await site.CommitAsync(4, "current");
 
-        string said = (await RunAsync(site, $"{command} --yes")).Succeeded().Out;
+        string said = (await site.UndoAsync()).Succeeded().Out;
 
         Assert.Contains("The deleted topic had 1 partition, and the new one 2.", said);
         Assert.Contains("barnabas groups seek billing --topic orders --partition 0 --to 1", said);
         Assert.DoesNotMatch("(stopped|current) may have skipped", said);
         Assert.Equal([6, 2, 7], [await site.CommittedAsync(), await site.CommittedAsync("stopped"), await site.CommittedAsync("current")]);
         await site.WriteAsync(Orders, "next");
-        await RunAsync(site, $"{command} --yes");
+        await site.UndoAsync();
         Assert.Equal([(0, "a0"), (1, "a1"), (2, "a2"), (5, "b2"), (7, "next")], await site.ReadAsync(Orders));
         Assert.Equal([(0, "c0")], await site.ReadAsync(new TopicPartition("orders", 1)));
     }
