@@ -34,22 +34,11 @@ public sealed class GroupVerbTests : Workstation
         Assert.Contains("stopped at offset 1", Assert.Single(await LinesAsync("why group billing")));
     }
 
-    [Fact]
-    public async Task A_group_that_has_never_had_members_is_described_without_waiting()
-    {
-        await FillAsync(0, 300, 190);
-        await CommitAsync("billing", 0, 1);
-
-        var described = (await RunAsync("groups describe billing", [])).Succeeded();
-
-        Assert.Matches(@"orders +0 +1 +2 +1 +- +- +stopped +3h\n", described.Out);
-        Assert.Contains("has never had members", described.Error);
-        Assert.DoesNotContain("Checking for up to", described.Error);
-    }
-
-    [Fact]
+    [Theory]
     [Slow]
-    public async Task Of_two_partitions_with_old_records_only_the_one_that_stands_still_is_stuck()
+    [InlineData("plain")]
+    [InlineData("json")]
+    public async Task Of_two_partitions_of_a_group_without_members_only_the_one_that_stands_still_is_marked(string form)
     {
         await FillAsync(0, 60, 60, 60);
         await FillAsync(1, 60, 60, 60);
@@ -58,11 +47,18 @@ public sealed class GroupVerbTests : Workstation
         var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Kafka.Replies.Next(ApiKey.Fetch, FakeReply.Change<FetchResponse>(_ => reading.TrySetResult()));
 
-        var describing = LinesAsync("groups describe billing --output json");
+        var describing = LinesAsync($"groups describe billing --output {form}");
         await reading.Task.WaitAsync(TimeSpan.FromMinutes(1));
         await CommitAsync("billing", 1, 2);
 
-        JsonArray rows = JsonNode.Parse(string.Concat(await describing))![0]!["partitions"]!.AsArray();
+        string[] lines = await describing;
+        if (form == "plain")
+        {
+            Assert.Matches(@"orders +0 +1 +3 +2 +- +- +stopped", Assert.Single(lines, static line => line.Contains("stopped")));
+            return;
+        }
+
+        JsonArray rows = JsonNode.Parse(string.Concat(lines))![0]!["partitions"]!.AsArray();
         Assert.Equal(["stuck", null], rows.Select(static row => (string?)row!["note"]));
         Assert.All(rows, static row => Assert.InRange((long)row!["ageMs"]!, 60 * MinuteMs, 70 * MinuteMs));
     }

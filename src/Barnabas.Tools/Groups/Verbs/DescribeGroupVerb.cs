@@ -39,11 +39,9 @@ internal sealed class DescribeGroupVerb : Tool
             return 0;
         }
 
-        // JSON has one word for every standstill, and waits to see one: consumers without membership may be committing.
-        bool isStopped = group.Listing.State == GroupState.Empty && run.Results.Form != OutputForm.Json;
-        GroupPlace[] places = [.. group.Places.Select(place => isStopped ? place with { HasStopped = true } : place)];
-        string standstill = isStopped ? "stopped" : "stuck";
-        LagAges ages = await new LagWatch(admin, run.Context.Time).WatchAsync(places, run.Context.Error.WriteLine, run.Cancellation)
+        // Scripts match on the JSON, which has one word for every standstill.
+        string standstill = group.Listing.State == GroupState.Empty && run.Results.Form != OutputForm.Json ? "stopped" : "stuck";
+        LagAges ages = await new LagWatch(admin, run.Context.Time).WatchAsync([.. group.Places], run.Context.Error.WriteLine, run.Cancellation)
             .ConfigureAwait(false);
         var partitions = new Listing("Partitions", "Topic", "Partition", "Offset", "End", "Lag", "Client", "Host", "Note", GroupProgress.AgeColumn(run))
         {
@@ -92,12 +90,7 @@ internal sealed class DescribeGroupVerb : Tool
             string where = stuck.Length == 1 ? $"{worst.Partition}" : $"{stuck.Length} partitions";
             string command = LagAges.CommandFor(worst.Partition, ages.Find(group.Name, worst.Partition)!);
             run.Out.Flush();
-            string state = (worst.HasStopped, group.Listing.State) switch
-            {
-                (true, _) => $"is stopped in {where}: it has no members",
-                (_, GroupState.Empty) => $"has never had members, so it is stopped in {where}, unless its consumers choose their own partitions",
-                _ => $"is stuck in {where}",
-            };
+            string state = group.Listing.State == GroupState.Empty ? $"is stopped in {where}: it has no members" : $"is stuck in {where}";
             run.Report(group.Name, $"{state}. '{command}' shows the oldest record that waits");
         }
     }
