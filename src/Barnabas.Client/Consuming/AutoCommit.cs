@@ -13,6 +13,9 @@ namespace Barnabas.Client.Consuming;
 internal sealed class AutoCommit(
     ConsumerOptions options, Assignment assignment, StoredOffsets stored, BackgroundCommits commits, Func<MemberIdentity> member, ILogger logger)
 {
+    /// <summary>Workers may be busy with the first records for this many intervals, and at least for this long, before they store an offset.</summary>
+    private const long FirstStoreIntervals = 5, MinFirstStoreMs = 30_000;
+
     private readonly bool _isOn = options.EnableAutoCommit && options.GroupId is not null;
 
     /// <summary>
@@ -21,6 +24,8 @@ internal sealed class AutoCommit(
     private readonly HashSet<TopicPartition> _committed = [];
     private Task _last = Task.CompletedTask;
     private long _nextMs = options.Time.MonotonicMs + options.AutoCommitIntervalMs;
+    private long? _firstRecordMs;
+    private bool _hasReportedUnusedStore;
 
     /// <summary>Milliseconds until the next automatic commit.</summary>
     public long DueInMs => _isOn ? Math.Max(1, _nextMs - options.Time.MonotonicMs) : long.MaxValue;
@@ -31,6 +36,7 @@ internal sealed class AutoCommit(
     {
         if (offsets is null && stored.IsOn)
         {
+            ReportUnusedStore();
             return stored.ToCommit();
         }
 
@@ -56,12 +62,20 @@ internal sealed class AutoCommit(
         }
     }
 
+    /// <summary>The application receives records.</summary>
+    public void OnReturned() => _firstRecordMs ??= options.Time.MonotonicMs;
+
     public void BeginIfDue()
     {
         long now = options.Time.MonotonicMs;
         if (!_isOn || now < _nextMs)
         {
             return;
+        }
+
+        if (now - _firstRecordMs >= Math.Max(FirstStoreIntervals * options.AutoCommitIntervalMs, MinFirstStoreMs))
+        {
+            ReportUnusedStore();
         }
 
         if (_last.IsCompleted)
@@ -102,12 +116,31 @@ internal sealed class AutoCommit(
         _last = commits.Begin(offsets, member, LogFailure, waitsForTopics: false);
     }
 
+    /// <summary>The consumer has closed, so no further offset can be stored.</summary>
+    public void OnClosed()
+    {
+        if (_isOn)
+        {
+            ReportUnusedStore();
+        }
+    }
+
     /// <summary>Callback for commits whose result the application did not ask for.</summary>
     public void LogFailure(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, KafkaException? failure)
     {
         if (failure is not null)
         {
             ConsumerLog.CommitFailed(logger, failure.Message);
+        }
+    }
+
+    /// <summary>The setting may be left over from another client, in a program that knows nothing of <c>StoreOffset</c>.</summary>
+    private void ReportUnusedStore()
+    {
+        if (stored is { IsOn: true, IsUsed: false } && _firstRecordMs is not null && !_hasReportedUnusedStore)
+        {
+            _hasReportedUnusedStore = true;
+            ConsumerLog.NothingStored(logger, options.GroupId);
         }
     }
 }

@@ -40,4 +40,10 @@ internal static partial class ConsumerLog
         Message = "The consumer was disposed before a broker confirmed its last commit, so group {Group} may read records again. "
             + "To wait longer for the brokers, call CloseAsync with a timeout before the disposal.")]
     public static partial void LastCommitAbandoned(ILogger logger, string? group);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Nothing is committed for group {Group}, because enable.auto.offset.store (EnableAutoOffsetStore) is false, and "
+            + "StoreOffset has never been called. Call StoreOffset for each finished record, or remove that setting.")]
+    public static partial void NothingStored(ILogger logger, string? group);
 }

@@ -312,6 +312,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
                 }
 
                 await _handover.LeaveAsync(options.GroupMembership, "the consumer is closed", bound.Token).ConfigureAwait(false);
+                _autoCommit.OnClosed();
                 CallBack();
             }
         }

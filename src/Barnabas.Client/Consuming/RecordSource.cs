@@ -35,6 +35,7 @@ internal sealed class RecordSource<TKey, TValue>(
             return ConsumerRecords<TKey, TValue>.Empty;
         }
 
+        autoCommit.OnReturned();
         telemetry.OnPolled(read, start);
         metrics.OnPolled(read.Count);
         return interceptors.OnConsume(read);
@@ -62,6 +63,7 @@ internal sealed class RecordSource<TKey, TValue>(
 
                 ConsumerRecord<TKey, TValue> record = TakeNext() ?? await WaitForNextAsync(given, cancellation).ConfigureAwait(false);
                 given.Add(record);
+                autoCommit.OnReturned();
                 if (interceptors.IsEmpty)
                 {
                     yield return record;

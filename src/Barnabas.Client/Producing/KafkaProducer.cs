@@ -132,9 +132,9 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
             ThrowIfClosed();
             _transactions?.OnSend();
         }
-        catch (Exception e)
+        catch
         {
-            _metrics.OnUnsent(record.Topic, e);
+            _metrics.OnUnsent();
             throw;
         }
 
@@ -171,9 +171,9 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         {
             await QueueAsync(serialized, delivery, topic, Task.CompletedTask, isBounded: false, cancellation).ConfigureAwait(false);
         }
-        catch (Exception e)
+        catch
         {
-            _metrics.OnUnsent(record.Topic, e);
+            _metrics.OnUnsent();
             throw;
         }
 
@@ -401,7 +401,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
                 _unnoticed.Add(unsent.Error);
             }
 
-            _metrics.OnUnsent(metadata.TopicPartition.Topic, failure);
+            _metrics.OnUnsent();
             _loop.ReportUnsent(unsent);
         }
 
@@ -416,7 +416,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
             _transactions?.OnUnsent(failure);
         }
 
-        _metrics.OnUnsent(record.Topic, failure);
+        _metrics.OnUnsent();
         ProducerTelemetry.Fail(record, receiver, failure);
         _interceptors.OnFailedSend(record, failure);
     }

@@ -76,11 +76,10 @@ internal sealed class ProducerMetrics : IDisposable
     }
 
     /// <summary>Counts a record that failed before it was buffered.</summary>
-    public void OnUnsent(string topic, Exception failure)
+    public void OnUnsent()
     {
         _failed.Add(1);
         Pushed.OnUnsent();
-        _telemetry.OnUnsent(topic, failure);
     }
 
     public void Dispose() => _meter.Dispose();

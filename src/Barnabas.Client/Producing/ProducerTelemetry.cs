@@ -65,14 +65,6 @@ internal sealed class ProducerTelemetry : IDisposable
         _duration.Record((nowMs - ended.Batch.CreatedMs) / 1000.0, tags);
     }
 
-    /// <summary>Counts a record that failed before it was buffered. Its partition is left out, because it may be any number.</summary>
-    public void OnUnsent(string topic, Exception failure)
-    {
-        TagList tags = TagsOf(topic);
-        tags.Add(MessagingTags.ErrorType, TracedSend.ErrorType(failure));
-        _sent.Add(1, tags);
-    }
-
     public void Dispose()
     {
         _source.Dispose();

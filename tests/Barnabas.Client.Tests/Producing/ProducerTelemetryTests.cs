@@ -151,11 +151,6 @@ public sealed class ProducerTelemetryTests : IAsyncLifetime
     private void AssertFailed(int records)
     {
         Assert.Equal(records, _own.Sum("record-error-total"));
-        Assert.Equal(Enumerable.Repeat((Sent, 1.0), records), Readings.Select(static reading => (reading.Instrument, reading.Value)));
-        Assert.All(Readings, static reading =>
-        {
-            Assert.NotNull(reading.Tags["error.type"]);
-            Assert.DoesNotContain("messaging.destination.partition.id", reading.Tags.Keys);
-        });
+        Assert.Empty(Readings);
     }
 }

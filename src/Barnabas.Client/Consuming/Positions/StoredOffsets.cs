@@ -6,7 +6,7 @@ namespace Barnabas.Client.Consuming.Positions;
 /// </summary>
 internal sealed class StoredOffsets(Assignment assignment, ConsumerOptions options)
 {
-    private volatile bool _hasChanged;
+    private volatile bool _hasChanged, _isUsed;
 
     /// <summary>Whether commits cover the stored offsets instead of the positions.</summary>
     public bool IsOn { get; } = !options.EnableAutoOffsetStore;
@@ -14,10 +14,14 @@ internal sealed class StoredOffsets(Assignment assignment, ConsumerOptions optio
     /// <summary>Whether an offset has been stored since the last call of <see cref="ToCommit"/>.</summary>
     public bool HasChanged => _hasChanged;
 
+    /// <summary>Whether the application has ever tried to store an offset, or has committed offsets of its own.</summary>
+    public bool IsUsed => _isUsed;
+
     /// <summary>Stores the offset after a record. Returns false if the partition is not assigned, or its position has not passed the record.</summary>
     public bool Store<TKey, TValue>(ConsumerRecord<TKey, TValue> record)
     {
         ThrowIfOff();
+        _isUsed = true;
         lock (assignment.Gate)
         {
             return assignment.Find(record.TopicPartition) is { } state
@@ -31,6 +35,7 @@ internal sealed class StoredOffsets(Assignment assignment, ConsumerOptions optio
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset.Offset);
         ThrowIfOff();
+        _isUsed = true;
         lock (assignment.Gate)
         {
             if (assignment.Find(partition) is not { } state)
@@ -54,8 +59,10 @@ internal sealed class StoredOffsets(Assignment assignment, ConsumerOptions optio
         }
     }
 
+    /// <summary>The application commits offsets of its own for these partitions.</summary>
     public void Forget(IEnumerable<TopicPartition> partitions)
     {
+        _isUsed = true;
         lock (assignment.Gate)
         {
             foreach (TopicPartition partition in partitions)

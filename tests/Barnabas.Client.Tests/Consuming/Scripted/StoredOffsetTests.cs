@@ -3,6 +3,7 @@ using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing.Fakes;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Tests.Consuming.Scripted;
 
@@ -10,6 +11,8 @@ namespace Barnabas.Client.Tests.Consuming.Scripted;
 public sealed class StoredOffsetTests : ScriptedConsumers
 {
     private const int Hour = 3600_000;
+
+    private readonly LogLines _errors = new() { Lowest = LogLevel.Error };
 
     private long? Committed => Cluster.Group("g").Offsets.TryGetValue(("t", 0), out FakeOffset? offset) ? offset.Offset : null;
 
@@ -151,6 +154,68 @@ public sealed class StoredOffsetTests : ScriptedConsumers
         await using var consumer = Reader(static options => options with { EnableAutoOffsetStore = false });
 
         Assert.Contains("group.id", Assert.Throws<InvalidOperationException>(() => consumer.StoreOffset(T0, new OffsetAndMetadata(1))).Message);
+    }
+
+    [Theory]
+    [InlineData("commit")]
+    [InlineData("background")]
+    [InlineData("intervals")]
+    [InlineData("close")]
+    public async Task Program_that_never_stores_is_told_once_when_a_commit_is_due(string occasion)
+    {
+        Write(Partition, "a");
+        await using var consumer = Storing(options => options with { AutoCommitIntervalMs = Hour, Logging = _errors });
+        consumer.Assign([T0]);
+        await Time.RunAsync(consumer.CommitAsync(TestContext.Current.CancellationToken));
+        await ReadAsync(consumer, 1);
+        Time.AdvanceMs(Hour);
+        await PollAsync(consumer, TimeSpan.Zero);
+        Assert.DoesNotContain("StoreOffset", $"{_errors}");
+
+        switch (occasion)
+        {
+            case "commit":
+                await Time.RunAsync(consumer.CommitAsync(TestContext.Current.CancellationToken));
+                break;
+            case "background":
+                consumer.CommitInBackground();
+                break;
+            case "intervals":
+                Time.AdvanceMs(4 * Hour);
+                await PollAsync(consumer, TimeSpan.Zero);
+                break;
+            default:
+                await Time.RunAsync(consumer.DisposeAsync().AsTask());
+                break;
+        }
+
+        Assert.Contains("enable.auto.offset.store", $"{_errors}");
+        await Time.RunAsync(consumer.DisposeAsync().AsTask());
+        Assert.Single(_errors.Texts, static text => text.Contains("StoreOffset has never been called"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Program_that_stores_or_commits_its_own_offsets_gets_no_error(bool stores)
+    {
+        Write(Partition, "a");
+        await using var consumer = Storing(options => options with { Logging = _errors });
+        consumer.Assign([T0]);
+        var records = await PollAsync(consumer, LongPoll);
+
+        if (stores)
+        {
+            consumer.StoreOffset(records[0]);
+        }
+        else
+        {
+            consumer.CommitInBackground(new Dictionary<TopicPartition, OffsetAndMetadata> { [T0] = new OffsetAndMetadata(1) });
+        }
+
+        await Time.RunAsync(consumer.CloseAsync(TimeSpan.FromHours(1)));
+        Assert.Equal(1, Committed);
+        Assert.DoesNotContain("StoreOffset", $"{_errors}");
     }
 
     private KafkaConsumer<string?, string?> Storing(Func<ConsumerOptions, ConsumerOptions>? change = null)
