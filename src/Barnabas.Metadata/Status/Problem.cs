@@ -21,10 +21,13 @@ internal sealed record Problem(string Code, bool IsCritical, string Text, string
     /// <summary>Reasons and error messages. They may name any resource, so a node shows them only to administrators.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
+    /// <summary>Whether the reporting node knows that no restart makes this problem worse, although its kind may block restarts.</summary>
+    public bool AllowsRestarts { get; init; }
+
     public string Severity => IsCritical ? "critical" : "warning";
 
     /// <summary>See <see cref="ProblemKind.BlocksRestarts"/>. A code of another release blocks, because its risk is unknown.</summary>
-    public bool BlocksRestarts => IsCritical || ProblemKind.All.FirstOrDefault(Is) is not { BlocksRestarts: false };
+    public bool BlocksRestarts => !AllowsRestarts && (IsCritical || ProblemKind.All.FirstOrDefault(Is) is not { BlocksRestarts: false });
 
     /// <summary>The affected topics, the internal ones last.</summary>
     public IEnumerable<string> Topics => Partitions.Select(static partition => partition.Topic)
@@ -61,6 +64,7 @@ internal sealed record Problem(string Code, bool IsCritical, string Text, string
            orderby !first.IsCritical, ProblemKind.RankOf(first.Code)
            select first with
            {
+               AllowsRestarts = alike.All(static one => one.AllowsRestarts),
                SinceMs = alike.Min(static one => one.SinceMs),
                Nodes = [.. alike.SelectMany(static one => one.Nodes).Distinct().Order()],
                Partitions = [.. alike.SelectMany(static one => one.Partitions).Distinct()],
@@ -71,6 +75,7 @@ internal sealed record Problem(string Code, bool IsCritical, string Text, string
     public static Problem Of(StatusReply.ReportedProblem sent) => new(sent.Code, sent.IsCritical, sent.Text, sent.Fix)
     {
         SinceMs = StatusField.TimeOf(sent.SinceMs),
+        AllowsRestarts = sent.AllowsRestarts,
         Nodes = sent.NodeIds,
         Details = sent.Details,
         Partitions = [.. from topic in sent.Topics from index in topic.Indexes select new PartitionName(topic.Name, index)],
@@ -85,6 +90,7 @@ internal sealed record Problem(string Code, bool IsCritical, string Text, string
         Text = Text,
         Fix = Fix,
         SinceMs = SinceMs ?? -1,
+        AllowsRestarts = AllowsRestarts,
         NodeIds = [.. Nodes],
         Details = [.. Details],
         Topics =

@@ -89,7 +89,7 @@ internal static class StatusRun
         {
             string codes = string.Join(", ", status.Problems.Select(static problem => problem.Code).Distinct());
             run.Out.Flush();
-            run.Context.Error.WriteLine($"--wait exits with 0, because these warnings do not block a rolling restart: {codes}.");
+            run.Context.Error.WriteLine($"--wait exits with 0, because these problems do not block a rolling restart: {codes}.");
         }
 
         return (int)Verdict.Healthy;

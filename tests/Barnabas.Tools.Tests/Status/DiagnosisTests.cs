@@ -41,6 +41,16 @@ public sealed class DiagnosisTests
         Assert.Equal(blocks, new Problem(code, isCritical, "", "").BlocksRestarts);
 
     [Fact]
+    public void A_problem_allows_restarts_only_if_every_node_that_reports_it_says_so()
+    {
+        Problem blocking = ProblemKind.CertificateUnusable.Of("", "");
+        Problem harmless = Problem.Of((blocking with { AllowsRestarts = true }).ToMessage());
+
+        Assert.False(Assert.Single(Problem.Merge([harmless, harmless])).BlocksRestarts);
+        Assert.True(Assert.Single(Problem.Merge([harmless, blocking])).BlocksRestarts);
+    }
+
+    [Fact]
     public void An_offline_replica_has_the_reason_that_its_broker_reports()
     {
         var partition = new PartitionFact(new PartitionName("orders", 0), 1, [1, 2], [1]) { Offline = [2] };

@@ -244,7 +244,7 @@ public sealed class NodeProblemTests
     }
 
     [Fact]
-    public async Task A_certificate_that_the_system_refuses_is_reported_until_it_is_replaced()
+    public async Task A_certificate_that_the_system_refuses_is_reported_until_it_is_replaced_but_blocks_no_restart_on_a_listener_for_clients()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), Sha1Certificates.OtherSystems);
         X509Certificate2 sound = TestAuthority.Create(new X500DistinguishedName("CN=broker"), issuer: null, (-1, 90));
@@ -259,7 +259,8 @@ public sealed class NodeProblemTests
             ]);
         var person = new OnCall($"127.0.0.1:{node.Listeners[0].Port}");
 
-        await person.SeesAmongOthersAsync("certificate-unusable", "md too weak");
+        Assert.Equal("critical", $"{(await person.SeesAmongOthersAsync("certificate-unusable", "md too weak"))["severity"]}");
+        Assert.Contains("do not block a rolling restart", (await person.TryAsync("cluster status --wait 30s")).Succeeded().Error);
         secret.Swap(sound, authority);
         await person.SeesNoProblemAsync();
     }

@@ -22,6 +22,7 @@ internal sealed class CertificateCheck(NodeTls tls)
                     $"Listener {name} fails every TLS handshake. {reason}",
                     $"{TlsServer.Remedy} Then reload or restart the node, unless it watches the file.") with
                 {
+                    AllowsRestarts = !listener.IsBetweenNodes,
                     Nodes = [inspection.NodeId],
                 });
             }

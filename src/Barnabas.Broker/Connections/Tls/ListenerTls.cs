@@ -80,7 +80,7 @@ internal sealed class ListenerTls
     /// <summary>Whether brokers connect to each other through this listener.</summary>
     public bool IsBetweenBrokers => _configuration.ExpectsOtherNodes && _listener.Name == _configuration.InterBrokerListenerName;
 
-    private bool IsBetweenNodes => IsBetweenBrokers || (_configuration.ExpectsOtherNodes && _configuration.ControllerListenerNames.Contains(_listener.Name));
+    public bool IsBetweenNodes => IsBetweenBrokers || (_configuration.ExpectsOtherNodes && _configuration.ControllerListenerNames.Contains(_listener.Name));
 
     /// <summary>With SASL only the listener's own key counts (KIP-684).</summary>
     private bool IgnoresClientAuth =>

@@ -172,6 +172,8 @@ internal sealed class StatusReply : IMessageType<StatusReply>
 
         public List<AffectedTopic> Topics { get; set; } = [];
 
+        public bool AllowsRestarts { get; set; }
+
         public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
         public void Decode(ref MessageReader reader, short version)
@@ -184,7 +186,19 @@ internal sealed class StatusReply : IMessageType<StatusReply>
             reader.ReadInt32List(NodeIds, reader.ReadArrayLength(true, 4, "NodeIds"));
             reader.ReadStringList(Details, reader.ReadArrayLength(true, 1, "Details"), true, "Details");
             AffectedTopic.ReadList(ref reader, version, Topics, reader.ReadArrayLength(true, 3, "Topics"));
-            UnknownTaggedFields = reader.ReadTaggedFields();
+            for (uint left = reader.ReadUnsignedVarint(); left > 0; left--)
+            {
+                int tag = reader.ReadTag(out int end);
+                switch (tag)
+                {
+                    case 0:
+                        AllowsRestarts = reader.ReadBoolean();
+                        break;
+                    default:
+                        (UnknownTaggedFields ??= []).Add(reader.ReadUnknownTag(tag, end));
+                        break;
+                }
+            }
         }
 
         public void Encode(MessageWriter writer, short version)
@@ -197,7 +211,19 @@ internal sealed class StatusReply : IMessageType<StatusReply>
             writer.WriteInt32List(NodeIds, true, false, "NodeIds");
             writer.WriteStringList(Details, true, false, "Details");
             writer.WriteList(Topics, version, true, false, "Topics");
-            writer.WriteTaggedFields(UnknownTaggedFields);
+            int tags = UnknownTaggedFields?.Count ?? 0;
+            bool hasAllowsRestarts = AllowsRestarts;
+            tags += hasAllowsRestarts ? 1 : 0;
+            writer.WriteUnsignedVarint((uint)tags);
+            int unknown = 0;
+            if (hasAllowsRestarts)
+            {
+                unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 0);
+                int start = writer.BeginTag(0);
+                writer.WriteBoolean(AllowsRestarts);
+                writer.EndTag(start);
+            }
+            writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);
         }
 
         internal static ReportedProblem Read(ref MessageReader reader, short version)
