@@ -7,10 +7,23 @@ namespace Barnabas.Samples.EndToEnd.Tests.Releases;
 public sealed class LastReleaseTests
 {
     /// <summary>The steps whose results differ on purpose, with what their warnings must name. Empty it at each release.</summary>
-    private static readonly Dictionary<string, string> Deliberate = [];
+    private static readonly Dictionary<string, string> Deliberate = new()
+    {
+        ["left-registry"] = "--value-schema left-registry-value. Add --raw",
+        ["encrypted"] = "of encrypted-Customer demands encryption",
+        ["encrypted-empty"] = "of encrypted-empty-Customer demands encryption",
+    };
 
     /// <summary>The steps that the last release broke. They have the results of the release before it. Empty it at each release.</summary>
-    private static readonly string[] Repaired = [];
+    private static readonly string[] Repaired =
+    [
+        "restored",
+        "restored-since",
+        "running-job",
+        "leftover-key",
+        "sent-messages",
+        "restart-gate-with-certificate",
+    ];
 
     [Fact]
     public async Task Results_are_those_of_the_last_release_or_are_repaired_or_come_with_a_warning()

@@ -114,4 +114,66 @@ internal static class ReleasePrograms
             return $"stopped: {hasStopped}, committed: {offsets.Values.Sum(offset => offset.Offset)}";
         }
         """;
+
+    /// <summary>The topic of each step gets what the program has learned from its log or its metrics.</summary>
+    public const string Observing = """
+        using System.Diagnostics.Metrics;
+        using System.Text.Json;
+        using Barnabas.Client.Consuming;
+        using Barnabas.Client.Errors;
+        using Barnabas.Client.Producing;
+        using Microsoft.Extensions.Logging;
+
+        await using var producer = new KafkaProducer<string, string>(new ProducerOptions { BootstrapServers = args[0], MaxRequestSize = 1000 });
+        await producer.SendAsync(new("observed", "key", "order"));
+
+        Console.Error.WriteLine("# leftover-key");
+        var log = new Log();
+        var options = JsonSerializer.Deserialize<ConsumerOptions>("{\"EnableAutoCommit\":false,\"EnableAutoOffsetStore\":false}")!;
+        await using var consumer = new KafkaConsumer<string, string>(
+            options with { BootstrapServers = args[0], GroupId = "leftover", AutoOffsetReset = AutoOffsetReset.Earliest, Logging = log });
+        consumer.Assign([new("observed", 0)]);
+        await consumer.PollAsync(TimeSpan.FromMinutes(1));
+        await consumer.CommitAsync();
+        bool hasCommitted = (await consumer.CommittedAsync([new("observed", 0)])).Values.Any(offset => offset.Offset == 1);
+        await producer.SendAsync(new("leftover-key", "key", $"commits or is told: {hasCommitted || log.NamesKey}"));
+
+        Console.Error.WriteLine("# sent-messages");
+        long unsent = 0;
+        using var listener = new MeterListener { InstrumentPublished = (instrument, meters) => meters.EnableMeasurementEvents(instrument) };
+        listener.SetMeasurementEventCallback<long>((instrument, count, tags, _) =>
+        {
+            if (instrument.Name == "messaging.client.sent.messages" && tags.ToArray().Any(tag => tag.Key == "error.type"))
+            {
+                unsent += count;
+            }
+        });
+        listener.Start();
+        try
+        {
+            await producer.SendAsync(new("observed", "key", new string('.', 2000)));
+        }
+        catch (KafkaException failure)
+        {
+            await producer.SendAsync(new("sent-messages", "key", $"{failure.Code}, counted as sent: {unsent}"));
+        }
+
+        sealed class Log : ILoggerFactory, ILogger
+        {
+            public bool NamesKey { get; private set; }
+
+            public ILogger CreateLogger(string name) => this;
+
+            public void AddProvider(ILoggerProvider provider) { }
+
+            public void Dispose() { }
+
+            public IDisposable? BeginScope<T>(T state) where T : notnull => null;
+
+            public bool IsEnabled(LogLevel level) => level >= LogLevel.Error;
+
+            void ILogger.Log<T>(LogLevel level, EventId id, T state, Exception? error, Func<T, Exception?, string> format) =>
+                NamesKey |= IsEnabled(level) && format(state, error).Contains("EnableAutoOffsetStore");
+        }
+        """;
 }

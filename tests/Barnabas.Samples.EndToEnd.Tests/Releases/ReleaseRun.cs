@@ -1,5 +1,10 @@
 using System.Diagnostics;
+using System.Net.Http.Json;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
@@ -20,7 +25,8 @@ internal sealed class ReleaseRun(string executable, BrokerProcess broker, AdminC
     public static async Task<Dictionary<string, Outcome>> OfAsync(string executable, string references)
     {
         await using var broker = new BrokerProcess(BrokerKind.Barnabas) { Command = [executable] };
-        broker.Set("barnabas.http.listener", $"127.0.0.1:{Ports.Next()}");
+        string http = $"127.0.0.1:{Ports.Next()}";
+        broker.Set("barnabas.http.listener", http);
         broker.Set("offsets.topic.num.partitions", "1");
         broker.Set("group.initial.rebalance.delay.ms", "0");
         await broker.StartAsync();
@@ -29,10 +35,118 @@ internal sealed class ReleaseRun(string executable, BrokerProcess broker, AdminC
         await run.RunScriptsAsync();
         await run.RunProgramAsync("Serializing", ReleasePrograms.Serializing, references);
         await run.RunProgramAsync("Sending", ReleasePrograms.Sending, references);
+        await run.RunProgramAsync("Observing", ReleasePrograms.Observing, references);
         await run.ExportAsync();
+        await run.ProduceUnderRulesAsync(http);
+        await run.DescribeRunningJobAsync();
         await run.DrillAsync();
         await run.GateRestartAsync();
+        return run._outcomes.Concat(await OfBackedUpNodeAsync(executable)).ToDictionary();
+    }
+
+    /// <summary>This node has a backup, and a listener that nobody uses, whose certificate the system refuses.</summary>
+    private static async Task<Dictionary<string, Outcome>> OfBackedUpNodeAsync(string executable)
+    {
+        await using var broker = new BrokerProcess(BrokerKind.Barnabas) { Command = [executable] };
+        using var secret = new MountedSecret();
+        using X509Certificate2 authority = SelfSigned("CN=authority"), own = SelfSigned("CN=broker");
+        secret.Swap(own.SignedWithSha1(authority), authority);
+        foreach (var (key, value) in secret.Settings)
+        {
+            broker.Set(key, value);
+        }
+
+        broker.Set("listeners", $"PLAINTEXT://{broker.Bootstrap},CONTROLLER://127.0.0.1:{broker.ControllerPort},SSL://127.0.0.1:{Ports.Next()}");
+        broker.Set("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL");
+        broker.Set("offsets.topic.num.partitions", "1");
+        broker.Set("barnabas.remote.storage.url", new Uri(Directory.CreateDirectory(Path.Combine(broker.Directory, "store")).FullName).AbsoluteUri);
+        broker.Set("barnabas.remote.storage.backup.interval.ms", "1000");
+        await broker.StartAsync();
+        await using var admin = new AdminClient(new AdminOptions { BootstrapServers = broker.Bootstrap });
+        var run = new ReleaseRun(executable, broker, admin);
+        await run.RestoreOverNewTopicAsync("restored", "");
+        await run.RestoreOverNewTopicAsync("restored-since", "--since start");
+        ToolResult gate = await run.RunAsync("cluster status --wait 5s", "");
+        run._outcomes.Add("restart-gate-with-certificate", new Outcome($"exit code {gate.ExitCode}", gate.All));
         return run._outcomes;
+    }
+
+    private static X509Certificate2 SelfSigned(string name)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        DateTimeOffset now = TimeProvider.System.GetUtcNow();
+        return new CertificateRequest(name, key, HashAlgorithmName.SHA256).CreateSelfSigned(now.AddDays(-1), now.AddDays(90));
+    }
+
+    /// <summary>An operator has deleted a topic, and has created it again with other settings.</summary>
+    private async Task RestoreOverNewTopicAsync(string topic, string flags)
+    {
+        string configuration = broker.WriteConfiguration();
+        string restore = $"restore --config ~ --topic {topic} {flags}";
+        (await RunAsync($"topics create {topic}", "")).Succeeded();
+        (await RunAsync($"produce {topic} --key ann", "", "<old/>")).Succeeded();
+        await Poll.UntilAsync(
+            "the backup has the record", Bound, async () => (await RunAsync($"{restore} --dry-run", configuration)).Out.Contains("offsets 0 to 0"));
+        (await RunAsync($"topics delete {topic} --yes", "")).Succeeded();
+        (await RunAsync($"topics create {topic} --set cleanup.policy=compact", "")).Succeeded();
+        (await RunAsync($"produce {topic} --key bob", "", "new")).Succeeded();
+
+        ToolResult restored = await RunAsync($"{restore} --yes", configuration);
+        await RecordAsync(topic, restored.Error, [restored]);
+    }
+
+    /// <summary>Two topics have subjects of <c>TopicRecordNameStrategy</c>. The rule of one is newer than its records.</summary>
+    private async Task ProduceUnderRulesAsync(string registry)
+    {
+        const string Schema = """{"type":"record","name":"Customer","fields":[{"name":"card","type":"string"}]}""";
+        const string Rules = """{"domainRules":[{"name":"hide","type":"ENCRYPT","mode":"WRITEREAD"}]}""";
+        const string Line = """{"card":"1234"}""";
+        (await RunAsync("topics create encrypted", "")).Succeeded();
+        (await RunAsync("topics create encrypted-empty", "")).Succeeded();
+        await RegisterAsync("encrypted-Customer", rules: null);
+        (await RunAsync("produce encrypted --value-schema Customer", "", Line)).Succeeded();
+        foreach (string topic in new[] { "encrypted", "encrypted-empty" })
+        {
+            await RegisterAsync($"{topic}-Customer", JsonNode.Parse(Rules));
+            ToolResult text = await RunAsync($"produce {topic}", "", Line);
+            await RecordAsync(topic, text.Error, [text, await RunAsync($"produce {topic} --raw", "", "raw")]);
+        }
+
+        async Task RegisterAsync(string subject, JsonNode? rules)
+        {
+            using var http = new HttpClient();
+            var version = new JsonObject { ["schema"] = Schema, ["ruleSet"] = rules };
+            using var response = await http.PostAsJsonAsync($"http://{registry}/subjects/{subject}/versions", version);
+            response.EnsureSuccessStatusCode();
+        }
+    }
+
+    /// <summary>A job that chooses its own partitions commits while it works through old records.</summary>
+    private async Task DescribeRunningJobAsync()
+    {
+        const int Records = 2000;
+        long old = TimeProvider.System.GetUtcNow().AddHours(-1).ToUnixTimeMilliseconds();
+        string backlog = string.Join('\n', Enumerable.Repeat($$"""{"timestamp":{{old}},"value":"click"}""", Records));
+        (await RunAsync("topics create clicks", "")).Succeeded();
+        (await RunAsync("produce clicks --input json --keep-timestamps", "", backlog)).Succeeded();
+        await CommitAsync(0);
+
+        Task<ToolResult> describing = RunAsync("groups describe job", "");
+        for (int step = 1; !describing.IsCompleted; step++)
+        {
+            await CommitAsync(Math.Min(step, Records - 1));
+            await Task.WhenAny(describing, Task.Delay(Bound / Records));
+        }
+
+        ToolResult described = await describing;
+        string mark = Regex.Match(described.Out, "stopped|stuck").Value;
+        _outcomes.Add("running-job", new Outcome($"exit code {described.ExitCode}, mark '{mark}'", described.Error));
+
+        async Task CommitAsync(long offset)
+        {
+            Dictionary<TopicPartition, OffsetAndMetadata> offsets = new() { [new TopicPartition("clicks", 0)] = new OffsetAndMetadata(offset) };
+            (await admin.AlterConsumerGroupOffsetsAsync("job", offsets)).EnsureSuccess();
+        }
     }
 
     private async Task RunScriptsAsync()

@@ -65,6 +65,14 @@ internal static class ReleaseScripts
             ("produce faulty --raw", Lines(0, 10, static _ => Item)),
             ("produce faulty", Item),
         ],
+        ["left-registry"] =
+        [
+            ("topics create left-registry", ""),
+            ("schemas register --subject left-registry-value --file ~", ""),
+            ("produce left-registry", Lines(0, 60, static _ => Item)),
+            ("produce left-registry --raw", Lines(0, 30, static _ => Item)),
+            ("produce left-registry", Item),
+        ],
         ["labelled"] =
         [
             ("topics create labelled", ""),
