@@ -33,13 +33,15 @@ public static class BarnabasBuilderExtensions
 
         var broker = new BarnabasResource(name, DotNetHost(), builder.AppHostDirectory);
         builder.Services.AddKeyedSingleton<TemporaryData>(broker);
+        string readiness = $"{name}_{BarnabasResource.ConsoleEndpointName}_{ReadinessCheck.Path}_200_check";
+        builder.Services.AddHealthChecks().AddCheck(readiness, new ReadinessCheck(broker));
 
         // No proxy, because Kafka clients connect to the address that the broker advertises.
         return builder.AddResource(broker)
             .WithEndpoint(port, port, "tcp", BarnabasResource.PrimaryEndpointName, isProxied: false)
             .WithHttpEndpoint(consolePort, consolePort, BarnabasResource.ConsoleEndpointName, isProxied: false)
             .WithUrlForEndpoint(BarnabasResource.ConsoleEndpointName, static url => url.DisplayText = "Console")
-            .WithHttpHealthCheck("/health/ready", endpointName: BarnabasResource.ConsoleEndpointName)
+            .WithHealthCheck(readiness)
             .WithArgs(context => AddArguments(broker, context))
             .ExcludeFromManifest();
     }

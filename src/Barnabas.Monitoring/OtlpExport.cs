@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Barnabas.Broker;
 using Barnabas.Broker.Monitoring;
+using Barnabas.Proxies;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
@@ -13,6 +14,8 @@ namespace Barnabas.Monitoring;
 internal sealed partial class OtlpExport : IAsyncDisposable
 {
     private const int TimeoutMs = 5000;
+
+    private static readonly string[] CertificateVariables = ["OTEL_EXPORTER_OTLP_CERTIFICATE", "OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE"];
 
     private readonly KafkaBroker _broker;
     private readonly Uri _endpoint;
@@ -52,8 +55,20 @@ internal sealed partial class OtlpExport : IAsyncDisposable
     /// <summary>The library blocks while it sends, which must not take a thread from the broker.</summary>
     private static Task<bool> OnOwnThread(Func<bool> send) => Task.Factory.StartNew(send, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    private OtlpExporterOptions ExporterOptions() =>
-        new() { Endpoint = _endpoint, Protocol = OtlpExportProtocol.HttpProtobuf, TimeoutMilliseconds = TimeoutMs };
+    private OtlpExporterOptions ExporterOptions()
+    {
+        OtlpExporterOptions options = new() { Endpoint = _endpoint, Protocol = OtlpExportProtocol.HttpProtobuf, TimeoutMilliseconds = TimeoutMs };
+
+        // Only the library's own client reads the certificates that its variables name.
+        bool hasCertificates = _endpoint.Scheme == Uri.UriSchemeHttps
+            && CertificateVariables.Any(static name => Environment.GetEnvironmentVariable(name) is { Length: > 0 });
+        if (_endpoint.IsLoopback && !hasCertificates)
+        {
+            options.HttpClientFactory = static () => new HttpClient(new ProxyRule()) { Timeout = TimeSpan.FromMilliseconds(TimeoutMs) };
+        }
+
+        return options;
+    }
 
     private MeterProvider Provider(MetricReaderTemporalityPreference temporality, Func<Instrument, bool> wanted)
     {
@@ -85,7 +100,7 @@ internal sealed partial class OtlpExport : IAsyncDisposable
                     && await _clients.SendAsync(Node.Clients.Collect()).ConfigureAwait(false);
                 if (worked && !works)
                 {
-                    LogRefused(_endpoint.Authority);
+                    LogRefused(_endpoint.Authority, ProxyRule.AdviceFor(_endpoint));
                 }
 
                 worked = works;
@@ -102,6 +117,6 @@ internal sealed partial class OtlpExport : IAsyncDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The collector at {Address} does not accept the metrics; the node keeps trying. barnabas.metrics.otlp.endpoint must name a receiver of OTLP over HTTP")]
-    private partial void LogRefused(string address);
+        Message = "The collector at {Address} does not accept the metrics; the node keeps trying. barnabas.metrics.otlp.endpoint must name a receiver of OTLP over HTTP.{Proxy}")]
+    private partial void LogRefused(string address, string proxy);
 }

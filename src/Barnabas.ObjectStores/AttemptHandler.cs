@@ -9,8 +9,12 @@ internal sealed class AttemptHandler(HttpMessageHandler pooled, HttpMessageHandl
     private readonly HttpMessageInvoker _pooled = new(pooled);
     private readonly HttpMessageInvoker _unpooled = new(unpooled);
 
+    /// <summary>The URL of the latest request, which only the SDK knows beforehand. It may hold a secret.</summary>
+    public Uri? LastUrl { get; private set; }
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        LastUrl = request.RequestUri;
         Attempt? attempt = Attempt.Current;
         HttpMessageInvoker connections = attempt is { IsRetry: true } ? _unpooled : _pooled;
         HttpResponseMessage? response = null;

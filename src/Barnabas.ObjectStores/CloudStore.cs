@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Authentication;
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
+using Barnabas.Proxies;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.ObjectStores;
@@ -11,7 +11,7 @@ namespace Barnabas.ObjectStores;
 /// growing backoff. <see cref="Attempt"/> repeats one that hangs, and <see cref="TimedStore"/> bounds the total time.
 /// Thread-safe.
 /// </summary>
-internal abstract partial class CloudStore : IObjectStore
+internal abstract class CloudStore : IObjectStore
 {
     /// <summary>S3's limit. Azure allows five times as many.</summary>
     public const int MaxParts = 10_000;
@@ -31,25 +31,28 @@ internal abstract partial class CloudStore : IObjectStore
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(10);
 
     private readonly PartBuffers _buffers;
+    private readonly StoreProxy? _socks;
+    private readonly AttemptHandler _handler;
 
     protected CloudStore(StoreAddress address, StoreProxy? proxy, StoreContext context)
     {
         Location = address.BucketLocation;
         Time = context.Time;
         _buffers = new PartBuffers(context.MaxUploadBytes);
+        _socks = proxy;
 
         // The addresses behind a store's name change.
-        var handler = new AttemptHandler(Connections(TimeSpan.FromMinutes(5)), Connections(TimeSpan.Zero));
-        Http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _handler = new AttemptHandler(Connections(TimeSpan.FromMinutes(5)), Connections(TimeSpan.Zero));
+        Http = new HttpClient(_handler) { Timeout = Timeout.InfiniteTimeSpan };
 
-        DetachingHandler Connections(TimeSpan lifetime) => new(new SocketsHttpHandler
+        DetachingHandler Connections(TimeSpan lifetime) => new(new ProxyRule(sockets =>
         {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            ConnectTimeout = TimeSpan.FromSeconds(5),
-            PooledConnectionLifetime = lifetime,
-            Proxy = proxy is null ? new SystemProxy() : Socks(proxy),
-        });
+            sockets.AllowAutoRedirect = false;
+            sockets.UseCookies = false;
+            sockets.ConnectTimeout = TimeSpan.FromSeconds(5);
+            sockets.PooledConnectionLifetime = lifetime;
+            sockets.Proxy = proxy is null ? null : Socks(proxy);
+        }));
     }
 
     public string Location { get; }
@@ -196,7 +199,7 @@ internal abstract partial class CloudStore : IObjectStore
     public static string Shortened(string text)
     {
         // .NET quotes the URL of a proxy with its password.
-        string safe = LoginInUrl().Replace(text, "://");
+        string safe = ProxyRule.WithoutLogins(text);
         string line = string.Concat(safe.TakeWhile(static character => !char.IsControl(character)).Take(MaxReasonLength));
         return line.TrimEnd('.', ' ');
     }
@@ -226,9 +229,6 @@ internal abstract partial class CloudStore : IObjectStore
 
     /// <summary>The cause and the remedy of a failure that the SDK reports. Null for others, such as those of the network.</summary>
     protected abstract (StoreFault Fault, string Reason)? Explain(Exception failure);
-
-    [GeneratedRegex("://[^/]*@")]
-    private static partial Regex LoginInUrl();
 
     private static WebProxy Socks(StoreProxy proxy) => new(new UriBuilder("socks5", proxy.Host, proxy.Port).Uri)
     {
@@ -365,18 +365,16 @@ internal abstract partial class CloudStore : IObjectStore
             : "If the store's certificate is from a private authority, add that authority to the system's trusted certificates.";
     }
 
-    private ObjectStoreException Failure(StoreFault fault, string action, string reason) => new(fault, $"Could not {action} in {Location}: {reason}");
+    private ObjectStoreException Failure(StoreFault fault, string action, string reason)
+    {
+        string proxy = fault is StoreFault.Unavailable or StoreFault.AccessDenied ? ProxyAdvice() : "";
+        return new ObjectStoreException(fault, $"Could not {action} in {Location}: {reason}{proxy}");
+    }
+
+    private string ProxyAdvice() => _socks is null
+        ? ProxyRule.AdviceFor(_handler.LastUrl)
+        : $" Requests go to the proxy socks5://{_socks.Host}:{_socks.Port}.";
 
     /// <summary>An object's version, and its <see cref="WriteIdName"/> if it has one.</summary>
     protected sealed record LastWrite(string Version, string? Id);
-
-    /// <summary>The proxy of the environment, which by itself would also get the requests to this machine.</summary>
-    private sealed class SystemProxy : IWebProxy
-    {
-        public ICredentials? Credentials { get; set; } = HttpClient.DefaultProxy.Credentials;
-
-        public Uri? GetProxy(Uri destination) => HttpClient.DefaultProxy.GetProxy(destination);
-
-        public bool IsBypassed(Uri host) => host.IsLoopback || HttpClient.DefaultProxy.IsBypassed(host);
-    }
 }

@@ -5,6 +5,7 @@ using Amazon.Runtime;
 using Amazon.Runtime.Credentials;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Barnabas.Proxies;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.ObjectStores;
@@ -24,7 +25,11 @@ internal sealed class S3Store : CloudStore
     /// <summary>To assume a role, the SDK makes a client of its own, which needs the handler too.</summary>
     static S3Store()
     {
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
+        var handler = new ProxyRule(static sockets =>
+        {
+            sockets.AllowAutoRedirect = false;
+            sockets.PooledConnectionLifetime = TimeSpan.FromMinutes(5);
+        });
         AWSConfigs.HttpClientFactory = new SharedClient(new HttpClient(new DetachingHandler(handler)));
     }
 

@@ -1,5 +1,9 @@
+using System.Net;
 using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
 using Barnabas.Architecture.Tests.Releases;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Barnabas.Packages.Tests;
 
@@ -43,6 +47,32 @@ public sealed class AspireTests(PackedPackages packages)
         var kafka = builder.AddBarnabas("kafka", port: 19092, consolePort: 19080);
         Assert.Equal((19092, 19080), (kafka.Resource.PrimaryEndpoint.TargetPort, kafka.Resource.ConsoleEndpoint.TargetPort));
         Assert.Contains("AddBarnabas", Assert.Throws<ArgumentException>(() => kafka.WithSetting("listeners", "PLAINTEXT://localhost:1")).Message);
+    }
+
+    [Theory]
+    [InlineData(200, HealthStatus.Healthy)]
+    [InlineData(503, HealthStatus.Unhealthy)]
+    public async Task The_health_check_asks_the_broker_and_not_the_proxy(int status, HealthStatus expected)
+    {
+        using var proxy = new CompanyProxy();
+        int port = Ports.Next();
+        using HttpListener broker = new() { Prefixes = { $"http://127.0.0.1:{port}/" } };
+        broker.Start();
+        var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
+        var kafka = builder.AddBarnabas("kafka", consolePort: port).Resource;
+        var console = kafka.Annotations.OfType<EndpointAnnotation>().Single(endpoint => endpoint.Port == port);
+        console.AllocatedEndpoint = new AllocatedEndpoint(console, "localhost", port);
+        string key = Assert.Single(kafka.Annotations.OfType<HealthCheckAnnotation>()).Key;
+        await using var services = builder.Services.BuildServiceProvider();
+
+        var report = services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == key);
+        var call = await broker.GetContextAsync().WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.Equal("/health/ready", call.Request.RawUrl);
+        call.Response.StatusCode = status;
+        call.Response.Close();
+
+        Assert.Equal(expected, (await report).Entries[key].Status);
+        Assert.Empty(proxy.Requests);
     }
 
     /// <summary>The architecture tests do this for the other packages, but the first tier does not build this one.</summary>

@@ -1,9 +1,11 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
+using Barnabas.Proxies;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Kubernetes;
@@ -102,17 +104,24 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
         string? refusal = null;
         try
         {
-            var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
-            handler.ConnectCallback = isOwn ? ConnectToLoopbackAsync : null;
-            using var http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = 64 << 10 };
+            SslClientAuthenticationOptions tls = new();
             if (release.Tls)
             {
                 Dictionary<string, string> keys = new() { [TlsSettings.TrustStore] = files.TrustedAuthorities(), [TlsSettings.HostCheck] = "https" };
                 var settings = new TlsSettings(keys.GetValueOrDefault, static key => key);
                 var client = new TlsClient(settings, identity: null, TlsTrust.Load(settings));
-                handler.SslOptions = client.CreateOptions(host, error => refusal = $"its certificate {error}");
+                tls = client.CreateOptions(host, error => refusal = $"its certificate {error}");
             }
 
+            var handler = new ProxyRule(sockets =>
+            {
+                // No proxy knows the names of pods.
+                sockets.UseProxy = false;
+                sockets.AllowAutoRedirect = false;
+                sockets.ConnectCallback = isOwn ? ConnectToLoopbackAsync : null;
+                sockets.SslOptions = tls;
+            });
+            using var http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = 64 << 10 };
             var url = new Uri($"{(release.Tls ? "https" : "http")}://{host}:{Release.HttpPort}/health/pod");
             string json = await http.GetStringAsync(url, cancellation).ConfigureAwait(false);
             PodStatus? status = JsonSerializer.Deserialize(json, Release.Json.Default.PodStatus);

@@ -1,12 +1,12 @@
 using System.Net;
+using Barnabas.Proxies;
 using Barnabas.WebConsole.Serving;
 using static Barnabas.Broker.Configuration.Definitions.ListenersConfigs;
 
 namespace Barnabas.WebConsole.SignIn;
 
 /// <summary>Carries every request to the identity provider: encrypted, without redirects, and bounded in size and time. Thread-safe.</summary>
-internal sealed class ProviderChannel(OidcSettings settings, TimeProvider time)
-    : DelegatingHandler(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
+internal sealed class ProviderChannel(OidcSettings settings, TimeProvider time) : DelegatingHandler(new ProxyRule(Configure))
 {
     private const int MaxResponseBytes = 128 * 1024;
 
@@ -44,7 +44,16 @@ internal sealed class ProviderChannel(OidcSettings settings, TimeProvider time)
         response?.Dispose();
         cancellationToken.ThrowIfCancellationRequested();
         throw new Refusal(
-            $"The node cannot reach the identity provider at {url}: {reason}. Try again later, or check {ConsoleOidcIssuer}.", HttpStatusCode.BadGateway);
+            $"The node cannot reach the identity provider at {url}: {reason}. Try again later, or check {ConsoleOidcIssuer}."
+                + ProxyRule.AdviceFor(request.RequestUri),
+            HttpStatusCode.BadGateway);
+    }
+
+    private static void Configure(SocketsHttpHandler sockets)
+    {
+        sockets.AllowAutoRedirect = false;
+        sockets.UseCookies = false;
+        sockets.PooledConnectionLifetime = TimeSpan.FromMinutes(5);
     }
 
     private static bool IsOfOAuthError(HttpStatusCode status) => status is HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden;

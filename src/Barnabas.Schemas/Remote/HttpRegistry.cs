@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
+using Barnabas.Proxies;
 using Barnabas.Schemas.Rest;
 using Barnabas.Threading;
 
@@ -36,13 +37,13 @@ internal sealed class HttpRegistry : IDisposable
         }
 
         // A redirect would turn a POST into a GET, and drop the credentials. Connections are renewed to notice changes in DNS.
-        handler ??= new SocketsHttpHandler
+        handler ??= new ProxyRule(sockets =>
         {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-            SslOptions = settings.Tls ?? new(),
-        };
+            sockets.AllowAutoRedirect = false;
+            sockets.UseCookies = false;
+            sockets.PooledConnectionLifetime = TimeSpan.FromMinutes(5);
+            sockets.SslOptions = settings.Tls ?? new();
+        });
         _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = settings.MaxResponseBytes };
     }
 
@@ -101,12 +102,13 @@ internal sealed class HttpRegistry : IDisposable
             message.Headers.Authorization = await AuthorizationAsync(server, either.Token).ConfigureAwait(false);
             using var response = await _http.SendAsync(message, either.Token).ConfigureAwait(false);
             var body = await response.Content.ReadAsByteArrayAsync(either.Token).ConfigureAwait(false);
-            return (new RegistryResponse((int)response.StatusCode, body), true);
+            return (new RegistryResponse((int)response.StatusCode, body) { Url = message.RequestUri }, true);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
             var seconds = _settings.RequestTimeout.TotalSeconds;
-            return (Failure(503, FormattableString.Invariant($"The schema registry at {server.Url} did not respond within {seconds} s.")), true);
+            var error = FormattableString.Invariant($"The schema registry at {server.Url} did not respond within {seconds} s.");
+            return (Failure(503, error + ProxyRule.AdviceFor(message.RequestUri)), true);
         }
         catch (FormatException)
         {
@@ -120,7 +122,8 @@ internal sealed class HttpRegistry : IDisposable
         {
             var unsent =
                 e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError;
-            return (Failure(503, $"Cannot reach the schema registry at {server.Url}: {e.GetBaseException().Message}"), !unsent);
+            var error = $"Cannot reach the schema registry at {server.Url}: {e.GetBaseException().Message.TrimEnd('.')}.";
+            return (Failure(503, error + ProxyRule.AdviceFor(message.RequestUri)), !unsent);
         }
     }
 

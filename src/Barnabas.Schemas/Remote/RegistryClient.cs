@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Barnabas.Proxies;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Registry;
 using Barnabas.Schemas.Rest;
@@ -146,7 +147,7 @@ internal sealed class RegistryClient(RegistryCall call, int maxCachedSchemas = 1
         catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException or ArgumentException)
         {
             var message = $"Cannot read the response to {method} {target}. Check that {RegistrySettings.UrlKey} is the URL of a schema registry. {e.Message}";
-            throw new RegistryException(502, 0, message, e);
+            throw new RegistryException(502, 0, message + ProxyRule.AdviceFor(response.Url), e);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Barnabas.Proxies;
 using Barnabas.Schemas.Rest;
 
 namespace Barnabas.Schemas.Remote;
@@ -32,7 +33,6 @@ internal sealed class RegistryException(int status, int errorCode, string messag
             401 or 403 => "Check the credentials (basic.auth.user.info or bearer.auth.token) and their ACLs.",
             _ => $"Check that {RegistrySettings.UrlKey} is the URL of a schema registry.",
         };
-        var foreign = $"The schema registry responded with the HTTP status {response.Status}. {advice}";
         try
         {
             using var body = JsonDocument.Parse(response.Body);
@@ -40,11 +40,14 @@ internal sealed class RegistryException(int status, int errorCode, string messag
                 && error.TryGetProperty("error_code", out var code) && code.ValueKind == JsonValueKind.Number && code.TryGetInt32(out var number)
                 && error.TryGetProperty("message", out var message) && message.ValueKind == JsonValueKind.String
                 ? new RegistryException(response.Status, number, message.GetString()!)
-                : new RegistryException(response.Status, 0, foreign);
+                : new RegistryException(response.Status, 0, Foreign());
         }
         catch (JsonException e)
         {
-            return new RegistryException(response.Status, 0, foreign, e);
+            return new RegistryException(response.Status, 0, Foreign(), e);
         }
+
+        string Foreign() =>
+            $"The schema registry responded with the HTTP status {response.Status}. {advice}{ProxyRule.AdviceFor(response.Url)}";
     }
 }

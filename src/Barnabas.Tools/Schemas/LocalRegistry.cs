@@ -50,8 +50,7 @@ internal static class LocalRegistry
                 continue;
             }
 
-            var direct = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
-            var http = new HttpRegistry(new RegistrySettings { Urls = url }, run.Context.Time, direct);
+            var http = new HttpRegistry(new RegistrySettings { Urls = url }, run.Context.Time);
             var registry = new ToolRegistry(http) { IsDiscovered = true };
 
             // Another cluster may have taken the default port first.

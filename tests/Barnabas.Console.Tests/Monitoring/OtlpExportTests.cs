@@ -3,6 +3,7 @@ using System.Net;
 using Barnabas.Monitoring;
 using Barnabas.Testing;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.WebConsole.Tests.Monitoring;
 
@@ -29,6 +30,37 @@ public sealed class OtlpExportTests
         await Wait.UntilAsync(() => Task.FromResult(log.Levels.Count == 3));
         Assert.Equal([LogLevel.Warning, LogLevel.Error, LogLevel.Warning], log.Levels);
         collector.Close();
+    }
+
+    [Fact]
+    public async Task A_collector_on_loopback_is_called_directly()
+    {
+        using var proxy = new CompanyProxy();
+        string url = $"http://127.0.0.1:{Ports.Next()}/";
+        using HttpListener collector = new() { Prefixes = { url } };
+        collector.Start();
+        await using var kafka = await KafkaCluster.StartAsync(("barnabas.metrics.otlp.endpoint", url));
+        await using var export = new OtlpExport(kafka.Broker, kafka.Time, NullLogger.Instance);
+
+        kafka.Time.Advance(kafka.Broker.Monitor.Configuration.Monitoring.OtlpInterval);
+        (await collector.GetContextAsync().WaitAsync(TimeSpan.FromSeconds(30))).Response.Close();
+
+        Assert.Empty(proxy.Requests);
+        collector.Close();
+    }
+
+    [Fact]
+    public async Task The_warning_names_the_proxy_without_its_password()
+    {
+        using var proxy = new CompanyProxy { Response = (403, "") };
+        await using var kafka = await KafkaCluster.StartAsync(("barnabas.metrics.otlp.endpoint", "http://collector.invalid"));
+        LogLines log = new();
+        await using var export = new OtlpExport(kafka.Broker, kafka.Time, log.CreateLogger("export"));
+
+        kafka.Time.Advance(kafka.Broker.Monitor.Configuration.Monitoring.OtlpInterval);
+        await Wait.UntilAsync(() => Task.FromResult(log.ToString().Contains("does not accept the metrics", StringComparison.Ordinal)));
+
+        proxy.AssertIsNamedIn(log.ToString());
     }
 
     private sealed class FailingOnce : ILogger

@@ -31,12 +31,12 @@ internal sealed class ClientCredentialsGrant(SaslSettings settings, ProviderEndp
         {
             // Only the error code is shown, because descriptions may repeat the secret.
             string error = response?["error"] is { Length: < 40 } code ? code : $"HTTP status {(int)status}";
-            throw new SaslException($"{endpoint} refuses to issue a token ({error}): check {IdKey}, {SecretKey} and {ScopeKey}.");
+            throw new SaslException($"{endpoint} refuses to issue a token ({error}): check {IdKey}, {SecretKey} and {ScopeKey}.{endpoint.ProxyAdvice}");
         }
 
         if ((response?["access_token"] ?? response?["id_token"]) is not { Length: > 0 } token)
         {
-            throw new IOException($"{endpoint} responded with HTTP status {(int)status} and no token.");
+            throw new IOException($"{endpoint} responded with HTTP status {(int)status} and no token.{endpoint.ProxyAdvice}");
         }
 
         // A duration is right even if this machine's clock is not.

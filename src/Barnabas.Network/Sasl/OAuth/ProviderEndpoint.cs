@@ -1,6 +1,8 @@
 using System.Net;
+using System.Net.Security;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
+using Barnabas.Proxies;
 
 namespace Barnabas.Network.Sasl.OAuth;
 
@@ -37,6 +39,9 @@ internal sealed class ProviderEndpoint
 
     public bool IsFile => _url.IsFile;
 
+    /// <summary>For the end of an error message. Empty unless requests go through a proxy.</summary>
+    public string ProxyAdvice => IsFile ? "" : ProxyRule.AdviceFor(_url);
+
     /// <exception cref="IOException">The content cannot be retrieved.</exception>
     public async Task<byte[]> GetAsync(CancellationToken cancellation)
     {
@@ -54,23 +59,29 @@ internal sealed class ProviderEndpoint
 
         using HttpRequestMessage request = new();
         var (status, body) = await SendAsync(request, cancellation).ConfigureAwait(false);
-        return status == HttpStatusCode.OK ? body : throw new IOException($"{this} responded with HTTP status {(int)status}.");
+        return status == HttpStatusCode.OK ? body : throw new IOException($"{this} responded with HTTP status {(int)status}.{ProxyAdvice}");
     }
 
     /// <exception cref="IOException">There is no response.</exception>
     public async Task<(HttpStatusCode Status, byte[] Body)> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
-        // Requests are minutes or hours apart, so there is no connection worth keeping. Redirects could bypass the list of allowed URLs.
-        SocketsHttpHandler handler = new() { ConnectTimeout = _connectTimeout, AllowAutoRedirect = false };
+        SslClientAuthenticationOptions options = new();
         string? error = null;
         if (_tls is var (tls, trust))
         {
-            handler.SslOptions = tls.CreateOptions();
-            handler.SslOptions.RemoteCertificateValidationCallback = (_, _, chain, errors) => (error = chain is null ? "is missing"
+            options = tls.CreateOptions();
+            options.RemoteCertificateValidationCallback = (_, _, chain, errors) => (error = chain is null ? "is missing"
                 : chain.ChainElements[0].Certificate.IsForOtherHost(_url.Host, errors) ? $"is not for {_url.Host}: use one of its names in the URL"
                 : trust.FaultOf(chain, TlsRole.Server)) is null;
         }
 
+        // Requests are minutes or hours apart, so there is no connection worth keeping. Redirects could bypass the list of allowed URLs.
+        ProxyRule handler = new(sockets =>
+        {
+            sockets.ConnectTimeout = _connectTimeout;
+            sockets.AllowAutoRedirect = false;
+            sockets.SslOptions = options;
+        });
         using HttpClient client = new(handler)
         {
             Timeout = _connectTimeout + _readTimeout,
@@ -86,8 +97,8 @@ internal sealed class ProviderEndpoint
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
             throw new IOException(error is not null
-                ? $"The certificate of {this} {error}."
-                : $"{this} cannot be reached: {(e is HttpRequestException ? e.GetBaseException().Message.TrimEnd('.') : "no response in time")}.");
+                ? $"The certificate of {this} {error}.{ProxyAdvice}"
+                : $"{this} cannot be reached: {(e is HttpRequestException ? e.GetBaseException().Message.TrimEnd('.') : "no response in time")}.{ProxyAdvice}");
         }
     }
 
