@@ -1,4 +1,5 @@
-# One broker for development, at localhost:9092 for programs on this machine and at kafka:19092 for other containers. From the repository's root:
+# One broker for development, at localhost:9092 for programs on this machine and at kafka:19092 for other containers.
+# The console and the schema registry are at http://localhost:29080 and http://kafka:29080. From the repository's root:
 #   docker build --tag barnabas . && docker compose --file packaging/compose/one-node.yaml up --detach --wait
 name: barnabas-one-node
 
@@ -14,6 +15,8 @@ services:
     ports:
       # Nothing asks clients to log in, so only this machine may connect.
       - "127.0.0.1:9092:9092"
+      # Not 8081 or 9080, which other programs often have.
+      - "127.0.0.1:29080:29080"
     volumes:
       - data:/var/lib/kafka/data
     environment:
@@ -31,6 +34,10 @@ services:
       KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
       KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1
       KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1
+      # The console and the schema registry are as open as the listener DOCKER: they ask for no login.
+      KAFKA_BARNABAS_HTTP_LISTENER: http://:29080
+      KAFKA_BARNABAS_CONSOLE_OPEN_LISTENER_NAME: DOCKER
+      KAFKA_BARNABAS_SCHEMA_REGISTRY_LISTENER_NAME: DOCKER
 
 volumes:
   data:

@@ -1,5 +1,6 @@
 # Three nodes that survive the loss of any one. Programs on this machine connect to localhost:9092, 9093 and 9094, other containers to kafka-1:19092,
-# kafka-2:19092 and kafka-3:19092. From the repository's root:
+# kafka-2:19092 and kafka-3:19092. Every node has the console and the schema registry: at http://localhost:29080, 29081 and 29082, and at
+# http://kafka-1:29080 and so on. From the repository's root:
 #   docker build --tag barnabas . && docker compose --file packaging/compose/three-nodes.yaml up --detach --wait
 name: barnabas-three-nodes
 
@@ -27,6 +28,10 @@ x-environment: &environment
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
+  # The console and the schema registry are as open as the listener DOCKER: they ask for no login.
+  KAFKA_BARNABAS_HTTP_LISTENER: http://:29080
+  KAFKA_BARNABAS_CONSOLE_OPEN_LISTENER_NAME: DOCKER
+  KAFKA_BARNABAS_SCHEMA_REGISTRY_LISTENER_NAME: DOCKER
 
 # Nothing asks clients to log in, so the ports are published only to this machine.
 services:
@@ -34,6 +39,7 @@ services:
     <<: *node
     ports:
       - "127.0.0.1:9092:9092"
+      - "127.0.0.1:29080:29080"
     volumes:
       - data-1:/var/lib/kafka/data
     environment:
@@ -45,6 +51,7 @@ services:
     <<: *node
     ports:
       - "127.0.0.1:9093:9092"
+      - "127.0.0.1:29081:29080"
     volumes:
       - data-2:/var/lib/kafka/data
     environment:
@@ -56,6 +63,7 @@ services:
     <<: *node
     ports:
       - "127.0.0.1:9094:9092"
+      - "127.0.0.1:29082:29080"
     volumes:
       - data-3:/var/lib/kafka/data
     environment:

@@ -19,7 +19,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
     private readonly ConsoleSite _site;
     private readonly RegistryPages _registry;
     private readonly bool _isDefault;
-    private readonly bool _isOnLoopback;
+    private readonly bool _mayBeOnLoopback;
     private HttpPort _port = null!;
 
     private ConsoleServer(
@@ -34,7 +34,9 @@ internal sealed class ConsoleServer : IAsyncDisposable
         _site = new(_sessions, time);
         _registry = new(broker, IsNameOfServer, logger);
         _isDefault = address.IsDefault;
-        _isOnLoopback = HostNames.IsLoopback(address.Host);
+
+        // An open console is usually that of a container, whose port is published on the host's loopback.
+        _mayBeOnLoopback = HostNames.IsLoopback(address.Host) || ConsoleListener.IsOpen(configuration);
         Monitoring = new(logging.CreateLogger<MonitoringPages>());
 
         bool IsNameOfServer(string host) => host.Equals(address.Host, StringComparison.OrdinalIgnoreCase) || tls?.Covers(host) == true;
@@ -72,7 +74,7 @@ internal sealed class ConsoleServer : IAsyncDisposable
 
         // No web site may read the metrics of a port on loopback by DNS rebinding. The site refuses such a name, and says why.
         // Scrapers and probes may call a port that the operator chose by any name.
-        bool checksHost = _isDefault || (_isOnLoopback && http.Request.Path == "/metrics" && SiteRules.IsFromBrowser(http.Request));
+        bool checksHost = _isDefault || (_mayBeOnLoopback && http.Request.Path == "/metrics" && SiteRules.IsFromBrowser(http.Request));
         bool mayBeRebound = checksHost && !SiteRules.IsOwnHost(http.Request, name => name == BrowserRules.DockerHost || _sessions.IsOwnName(name));
         if (!mayBeRebound && await Monitoring.TryServeAsync(http))
         {

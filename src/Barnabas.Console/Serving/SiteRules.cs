@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Http;
 using Microsoft.AspNetCore.Http;
 
@@ -30,7 +31,10 @@ internal static class SiteRules
     {
         if (!hasLogin && !IsLocal(http))
         {
-            throw new Refusal("This cluster has no passwords, so its console answers only on loopback. Use an SSH tunnel, or add a listener with SASL.", HttpStatusCode.Forbidden);
+            throw new Refusal(
+                "This cluster has no passwords, so its console answers only on loopback. Use an SSH tunnel, or add a listener with SASL. "
+                    + $"To make the console as open as a Kafka listener, as in a container, name that listener in {ListenersConfigs.ConsoleOpenListenerName}.",
+                HttpStatusCode.Forbidden);
         }
 
         if (!hasTls && !IPAddress.IsLoopback(PeerOf(http)))

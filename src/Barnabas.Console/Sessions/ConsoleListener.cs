@@ -13,6 +13,7 @@ using Barnabas.Network.Tls;
 using Barnabas.WebConsole.Serving;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Barnabas.Broker.Configuration.Definitions.TlsConfigs;
+using HttpContext = Microsoft.AspNetCore.Http.HttpContext;
 
 namespace Barnabas.WebConsole.Sessions;
 
@@ -40,7 +41,8 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
 
     private bool IsBetweenBrokers => listener.Name == configuration.InterBrokerListenerName;
 
-    private bool IsAllowed => configuration.ConsoleListenerName is not { Length: > 0 } name || name.Equals(listener.Name, StringComparison.OrdinalIgnoreCase);
+    private bool IsAllowed =>
+        configuration.Get(KeyOfName(configuration)) is not { Length: > 0 } name || name.Equals(listener.Name, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A node that is only a controller knows just the advertised host.</summary>
     private bool IsOnLoopback =>
@@ -88,6 +90,14 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
             throw first.OnlyOnLoopback("passwords");
         }
 
+        if (IsOpen(configuration) && !allowed[0].Authenticates && Array.Find(all, static other => other.Authenticates) is { } secured)
+        {
+            throw new Refusal(
+                $"The listener {secured.ListenerName} has logins, so the console does not use {allowed[0].ListenerName}, which has none. "
+                    + $"Name a listener with passwords in {ListenersConfigs.ConsoleOpenListenerName}.",
+                HttpStatusCode.Forbidden);
+        }
+
         // A controller also cannot tell whether the brokers' TLS listeners require certificates.
         return all.Any(candidate => candidate.Authenticates || (!configuration.IsBroker && candidate.Protocol.HasTls))
             ? throw new Refusal(
@@ -107,6 +117,30 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
                 $"{ListenersConfigs.ConsoleOidcIssuer} is set, but no listener that the console may use takes tokens. "
                     + $"Add OAUTHBEARER to the {SaslConfigs.SaslEnabledMechanisms} of a listener with SASL.",
                 HttpStatusCode.Forbidden);
+    }
+
+    /// <summary>Whether the operator has made the console as open as a listener. No other listener is then chosen.</summary>
+    public static bool IsOpen(BrokerConfiguration configuration) => configuration.Get(ListenersConfigs.ConsoleOpenListenerName).Length > 0;
+
+    /// <summary>Refuses a peer that may not use the console through this listener.</summary>
+    public void CheckPeer(HttpContext http, bool hasTls)
+    {
+        if (!IsOpen(configuration))
+        {
+            SiteRules.CheckPeer(http, HasLogin, hasTls);
+            return;
+        }
+
+        string named = $"The listener {ListenerName} of {ListenersConfigs.ConsoleOpenListenerName}";
+        if (IsOnLoopback && !SiteRules.IsLocal(http))
+        {
+            throw new Refusal($"{named} is bound to loopback, so the console answers only there. Name another listener.", HttpStatusCode.Forbidden);
+        }
+
+        if (Protocol.HasTls && !hasTls && !IPAddress.IsLoopback(SiteRules.PeerOf(http)))
+        {
+            throw new Refusal($"{named} has TLS, so other machines need it too. Begin {HttpAddress.Key} with https://.", HttpStatusCode.Forbidden);
+        }
     }
 
     /// <summary>The mechanisms to try with a password, strongest first.</summary>
@@ -133,14 +167,18 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
         Logging = NullLoggerFactory.Instance,
     };
 
+    private static ConfigKey<string> KeyOfName(BrokerConfiguration configuration) =>
+        IsOpen(configuration) ? ListenersConfigs.ConsoleOpenListenerName : ListenersConfigs.ConsoleListenerName;
+
     private static (ConsoleListener[] All, ConsoleListener[] Allowed) CandidatesOf(BrokerConfiguration configuration, ClusterImage cluster)
     {
         var broker = cluster.Broker(configuration.NodeId) ?? cluster.Brokers.Values.MinBy(static other => other.Fenced)
             ?? throw new Refusal("No broker has joined the cluster yet.", HttpStatusCode.ServiceUnavailable);
         ConsoleListener[] all = [.. broker.Endpoints.Select(endpoint => new ConsoleListener(configuration, cluster, endpoint))];
+        var key = KeyOfName(configuration);
         return all.Where(static candidate => candidate.IsAllowed).ToArray() is [_, ..] named
             ? (all, named)
-            : throw new Refusal($"Broker {broker.Id} has no listener {configuration.ConsoleListenerName}. Correct barnabas.console.listener.name.", HttpStatusCode.ServiceUnavailable);
+            : throw new Refusal($"Broker {broker.Id} has no listener {configuration.Get(key)}. Correct {key}.", HttpStatusCode.ServiceUnavailable);
     }
 
     private static ConsoleListener? BestFor(IPAddress peer, ConsoleListener[] candidates, ConsoleListener[] all) =>
@@ -157,7 +195,7 @@ internal sealed class ConsoleListener(BrokerConfiguration configuration, Cluster
     /// </summary>
     private bool IsPrivateAmong(ConsoleListener[] all) =>
         IsOnLoopback
-        && string.IsNullOrEmpty(configuration.ConsoleListenerName)
+        && configuration.Get(KeyOfName(configuration)).Length == 0
         && all.Any(other => !other.IsOnLoopback && (other.Authenticates || IsBetweenBrokers));
 
     /// <summary>Trusts what the node trusts, but never presents the node's certificate, which would give users the node's permissions.</summary>

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Images;
+using Barnabas.Network.Security;
 using Barnabas.WebConsole.Serving;
 using AddressRange = Barnabas.Metadata.Security.AddressRange;
 
@@ -17,7 +18,7 @@ internal static class HostAcls
             return;
         }
 
-        string principal = $"User:{user}";
+        string principal = user is null ? KafkaPrincipal.Anonymous.ToString() : $"User:{user}";
         IPAddress[]? own = null;
         foreach (var acl in acls.Entries.Values)
         {

@@ -79,7 +79,7 @@ internal sealed class NodeSessions(
     {
         // Only the running node knows an id that ZooKeeper has generated.
         var listener = ConsoleListener.Choose(Node.Monitor.Configuration, Node.Image.Cluster, SiteRules.PeerOf(http));
-        SiteRules.CheckPeer(http, listener.HasLogin, hasTls);
+        listener.CheckPeer(http, hasTls);
         return listener;
     }
 }

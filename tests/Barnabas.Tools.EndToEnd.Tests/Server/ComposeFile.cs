@@ -6,51 +6,67 @@ using YamlDotNet.Serialization.NamingConventions;
 namespace Barnabas.Tools.EndToEnd.Tests.Server;
 
 /// <summary>
-/// A file of <c>packaging/compose</c>, with its network moved to loopback: each port of each service gets a free port of 127.0.0.1. An address that names no
-/// service, or a port of the host that is not published, throws.
+/// A file of <c>packaging/compose</c>, with its network moved to loopback: each port of each broker gets a free port, which is called at
+/// 127.0.0.1. An address that names no broker, or a port of the host that is not published, throws.
 /// </summary>
 internal sealed partial class ComposeFile
 {
+    private const string Listeners = "KAFKA_LISTENERS";
+    private const string HttpListener = "KAFKA_BARNABAS_HTTP_LISTENER";
+
     private static readonly IDeserializer Yaml = new DeserializerBuilder().WithNamingConvention(UnderscoredNamingConvention.Instance).IgnoreUnmatchedProperties().Build();
 
     private readonly Dictionary<string, Service> _services;
-    private readonly Dictionary<(string Service, string Port), string> _addresses = [];
-    private readonly Dictionary<string, string> _published = [];
+    private readonly Dictionary<(string Service, string Port), int> _ports = [];
+    private readonly Dictionary<string, int> _published = [];
 
     public ComposeFile(string name)
     {
         using var text = new StringReader(Repository.Read("packaging/compose/" + name));
         _services = Yaml.Deserialize<Document>(new MergingParser(new Parser(text))).Services;
-        foreach (var (service, definition) in _services)
+        foreach (string broker in Brokers)
         {
-            foreach (Match listener in Address().Matches(definition.Environment["KAFKA_LISTENERS"]))
+            Service definition = _services[broker];
+            foreach (Match listener in Address().Matches($"{definition.Environment[Listeners]},{definition.Environment[HttpListener]}"))
             {
-                _addresses.Add((service, listener.Groups["port"].Value), $"127.0.0.1:{Ports.Next()}");
+                _ports.Add((broker, listener.Groups["port"].Value), Ports.Next());
             }
 
             foreach (string[] mapping in definition.Ports.Select(static mapping => mapping.Split(':')))
             {
                 Assert.Equal("127.0.0.1", mapping[0]);
-                _published.Add(mapping[1], _addresses[(service, mapping[2])]);
+                _published.Add(mapping[1], _ports[(broker, mapping[2])]);
             }
         }
     }
 
-    public IEnumerable<string> Services => _services.Keys;
+    public IEnumerable<string> Brokers => _services.Keys.Where(service => _services[service].Environment.ContainsKey(Listeners));
 
-    /// <summary>The published ports.</summary>
-    public string BootstrapServers => string.Join(',', _published.Values);
+    /// <summary>Where a program on the host reaches a published port.</summary>
+    public string Published(int port) => $"127.0.0.1:{_published[$"{port}"]}";
 
     /// <summary>The service's variables, as <c>NAME=value</c>.</summary>
-    public IEnumerable<string> EnvironmentOf(string service) => _services[service].Environment.Select(variable =>
-        $"{variable.Key}={Address().Replace(variable.Value, address => OnLoopback(service, address.Groups["host"].Value, address.Groups["port"].Value))}");
+    public IEnumerable<string> EnvironmentOf(string service) =>
+        _services[service].Environment.Select(variable => $"{variable.Key}={Moved(service, variable.Value)}");
+
+    public IEnumerable<string> CommandOf(string service) => _services[service].Command.Select(word => Moved(service, word));
 
     public (bool Init, string? Restart, string? StopGracePeriod) LifecycleOf(string service) =>
         (_services[service].Init, _services[service].Restart, _services[service].StopGracePeriod);
 
-    private string OnLoopback(string service, string host, string port) => host == "localhost" ? _published[port] : _addresses[(host.Length == 0 ? service : host, port)];
+    /// <summary>A listener stays on all interfaces, because the console and the registry treat one on loopback as private.</summary>
+    private string Moved(string service, string text) => Address().Replace(text, address =>
+    {
+        string port = address.Groups["port"].Value;
+        return address.Groups["host"].Value switch
+        {
+            "" => $":{_ports[(service, port)]}",
+            "localhost" => $"127.0.0.1:{_published[port]}",
+            var host => $"127.0.0.1:{_ports[(host, port)]}",
+        };
+    });
 
-    [GeneratedRegex(@"(?<=://|@)(?<host>[\w.-]*):(?<port>\d+)")]
+    [GeneratedRegex(@"(?<=^|://|@)(?<host>[\w.-]*):(?<port>\d+)")]
     private static partial Regex Address();
 
     private sealed class Document
@@ -65,6 +81,8 @@ internal sealed partial class ComposeFile
         public string? Restart { get; set; }
 
         public string? StopGracePeriod { get; set; }
+
+        public List<string> Command { get; set; } = [];
 
         public List<string> Ports { get; set; } = [];
 

@@ -2,7 +2,7 @@ using static Barnabas.Broker.Configuration.Definitions.ListenersConfigs;
 
 namespace Barnabas.Broker.Configuration;
 
-/// <summary>The rules for the keys of the console's sign-in at an identity provider. They need no provider, which may be down. Stateless.</summary>
+/// <summary>The rules for the keys of the console's sign-in. They need no identity provider, which may be down. Stateless.</summary>
 internal static class ConsoleSignInRules
 {
     /// <summary>A node that is only a controller has no listener that could say whom a token names.</summary>
@@ -10,6 +10,14 @@ internal static class ConsoleSignInRules
 
     public static IEnumerable<string> Check(ConfigLayers layers)
     {
+        if (layers.Get(ConsoleOpenListenerName) is { Length: > 0 } open
+            && layers.Get(ConsoleListenerName) is { Length: > 0 } used
+            && !open.Equals(used, StringComparison.OrdinalIgnoreCase))
+        {
+            yield return $"{ConsoleOpenListenerName.Name} is {open}, but {ConsoleListenerName.Name} is {used}. "
+                + "The console uses only one listener, so remove one of these keys.";
+        }
+
         if (layers.Get(ConsoleOidcIssuer).Length == 0 && layers.Get(ConsoleOidcClientId).Length == 0)
         {
             yield break;

@@ -115,6 +115,10 @@ internal static class ListenersConfigs
         Theme.String("barnabas.console.listener.name", Low).Default("").Internal().ActedOn()
             .Doc("The Kafka listener through which the web console reaches the brokers. Empty to let it choose.");
 
+    public static readonly ConfigKey<string> ConsoleOpenListenerName =
+        Theme.String("barnabas.console.open.listener.name", Medium).Default("").Internal().ActedOn()
+            .Doc("Makes the web console as open as this Kafka listener, through which it then reaches the brokers. If empty, other machines need a login and TLS.");
+
     public static readonly ConfigKey<bool> ConsoleReadOnly =
         Theme.Boolean("barnabas.console.read.only", Low).Default(false).Internal().ActedOn()
             .Doc("Makes this node's web console refuse every change, and its schema registry every change but new schemas.");
