@@ -27,6 +27,8 @@
 #                   the same, and lists the branches that no seed has reached
 
 cd "$(dirname "${BASH_SOURCE[0]}")" || exit
+source bin/find-runtime.sh
+find_runtime
 configuration=${CONFIGURATION:-Release}
 kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer tiering restore blackouts sick stops mirrors services tables)
 

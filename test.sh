@@ -11,10 +11,13 @@
 #                 Several parts, separated by commas, share one build and run in turn
 #   --install     installs the packages of Debian, conda-forge and npm that the run needs; without it, missing ones are only listed
 #
+# With BARNABAS_PORTABLE=1, Linux imitates macOS: the product does without Linux's system calls and libraries, and TLS ends at 1.2.
+#
 # Examples: ./test.sh Storage Broker      ./test.sh --all Interop      ./test.sh --storm=simulations,storage
 
 # Not "set -u": the bash of macOS takes an empty array for an unset one.
 set -o pipefail
+unset CDPATH
 cd "$(dirname "${BASH_SOURCE[0]}")"
 exec </dev/null
 
@@ -95,6 +98,7 @@ run_tests() {
     if [[ $CI == true && $tier != quick ]]; then refuse_unlisted_skips; fi
 }
 
+source bin/find-runtime.sh
 source tests/runner/selection.sh
 source tests/runner/system-packages.sh
 source tests/runner/conda-packages.sh
@@ -103,18 +107,21 @@ source tests/runner/build.sh
 source tests/runner/logs.sh
 source tests/runner/run.sh
 
-command -v dotnet >/dev/null || give_up "The .NET 10 SDK is needed: https://dotnet.microsoft.com/download"
+command -v dotnet >/dev/null || give_up "The .NET SDK 10 or later is needed: https://dotnet.microsoft.com/download"
+find_runtime
 mkdir -p "$results"
 rm -f "$results"/*.{log,xml}
 select_projects
 
 if [ $tier != quick ]; then
-    export BARNABAS_ALL=1
+    # Every build of this run treats warnings as errors, also those that tests start.
+    export BARNABAS_ALL=1 BARNABAS_STRICT=1
     provide_system_packages
     provide_conda_packages
     provide_npm_packages
 fi
 if [ $tier = storm ]; then export BARNABAS_STORM=1; fi
+if [ "$BARNABAS_PORTABLE" = 1 ]; then export OPENSSL_CONF=$PWD/tests/runner/without-tls-1.3.cnf; fi
 
 build
 if has_parts; then

@@ -11,6 +11,8 @@ if [ $# -ne 2 ] || [ "$1" != --minutes ] || ! [[ $2 =~ ^[0-9]+(\.[0-9]+)?$ ]]; t
     exit 2
 fi
 
+source bin/find-runtime.sh
+find_runtime
 project=Barnabas.Interop.Tests
 configuration=${CONFIGURATION:-Release}
 dotnet build "tests/$project" --configuration "$configuration" --verbosity quiet --nologo

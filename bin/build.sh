@@ -62,10 +62,11 @@ stop_job() {
 run_dotnet() {
     # The compiler's own code runs too briefly to repay profiling. Documentation, analysis and source links do not change what the executable does,
     # and with the commit in its version every project would be compiled again after every commit.
+    # PublishDir is relative to the project, because the SDK cannot publish to a path with an apostrophe.
     DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_gcConcurrent=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 \
         DOTNET_CLI_USE_MSBUILD_SERVER=0 \
         dotnet publish src/Barnabas.Cli --configuration Release --use-current-runtime --self-contained false --nologo --verbosity minimal -tl:off \
-        --output "$work/output" -p:ArtifactsPath="$work" -nodeReuse:false -p:UseSharedCompilation=true -p:SharedCompilationId="$compiler_pipe" \
+        -p:IsServerBuild=true -p:PublishDir=../../artifacts/server-build/output/ -nodeReuse:false -p:UseSharedCompilation=true -p:SharedCompilationId="$compiler_pipe" \
         -p:GenerateDocumentationFile=false -p:EnableNETAnalyzers=false -p:EnforceCodeStyleInBuild=false -p:Features=run-nullable-analysis=never \
         -p:EnableSourceLink=false -p:EmbedUntrackedSources=false -p:IncludeSourceRevisionInInformationalVersion=false -p:NuGetAudit=false -p:PublishReadyToRun="$1"
 }
@@ -159,7 +160,7 @@ build_plain() {
 
 build() {
     if ! command -v dotnet >/dev/null; then
-        echo "The .NET 10 SDK is needed to build the broker: https://dotnet.microsoft.com/download" >&2
+        echo "The .NET SDK 10 or later is needed to build the broker: https://dotnet.microsoft.com/download" >&2
         exit 1
     fi
     if [ "$mode" = --background ]; then
@@ -174,6 +175,9 @@ build() {
     fi
 
     echo "Building the broker and the tools (only when sources changed)..." >&2
+    # A source from the future, such as one from a ZIP file of another time zone, would make every build stale.
+    touch "$stamp.began"
+    sources_newer_than "$stamp.began" -exec touch {} +
     touch "$stamp.began"
     if [ "$mode" = --plain ]; then
         build_plain plain

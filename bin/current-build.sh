@@ -1,5 +1,6 @@
 # Sourced by build.sh and build-if-stale.sh: sets root, and tells which build is the current one and whether the sources have changed since.
-root=$(cd "${BASH_SOURCE[0]%/*}/.." && pwd)
+root=$(CDPATH= cd "${BASH_SOURCE[0]%/*}/.." && pwd)
+. "$root/bin/find-runtime.sh"
 builds=$root/artifacts/server-builds
 # Names the current build, and has the time at which that build began.
 stamp=$root/artifacts/server.stamp
@@ -12,11 +13,13 @@ read_stamp() {
     built=$builds/$name
 }
 
-# Directories count too, because a deleted file changes its directory's time.
-changed_since() {
-    [ -n "$(find "$root/src" "$root/protocol" "$root/tools/Barnabas.Protocol.Generator/Schemas" "$root"/Directory.* "$root/global.json" "$root/version.txt" \
-        ! -name '*.md' -newer "$1" -print -quit)" ]
+# sources_newer_than FILE ACTION...: directories count too, because a deleted file changes its directory's time.
+sources_newer_than() {
+    find "$root/src" "$root/protocol" "$root/tools/Barnabas.Protocol.Generator/Schemas" "$root"/Directory.* "$root/global.json" "$root/version.txt" \
+        ! -name '*.md' -newer "$@"
 }
+
+changed_since() { [ -n "$(sources_newer_than "$1" -print -quit)" ]; }
 
 # Leaves the variables of read_stamp set. The stamp is read last, so they never describe an older build than the one that was checked.
 is_stale() {
@@ -24,12 +27,4 @@ is_stale() {
     if [ ! -e "$stamp" ] || changed_since "$stamp"; then changed=1; fi
     read_stamp
     [ -n "$changed" ] || [ ! -x "$built/barnabas" ]
-}
-
-# The directory of the .NET that is on the path.
-dotnet_root() {
-    local dotnet
-    dotnet=$(command -v dotnet) || return 0
-    dotnet=$(readlink -f "$dotnet")
-    echo "${dotnet%/*}"
 }

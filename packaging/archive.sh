@@ -11,6 +11,7 @@
 #   --quick               skips the compilation ahead of time (ReadyToRun) and compresses less: for tests
 
 set -euo pipefail
+unset CDPATH
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; }

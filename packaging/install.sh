@@ -11,7 +11,7 @@ fi
 
 self=$(readlink -f "${BASH_SOURCE[0]}")
 root=$(cd "${self%/*}/.." && pwd)
-built=$("$root/bin/build.sh")
+built=$("$BASH" "$root/bin/build.sh")
 
 mkdir -p "$1/bin" "$1/config"
 rm -rf "$1/libs.new"
@@ -20,6 +20,8 @@ rm -rf "$1/libs"
 mv "$1/libs.new" "$1/libs"
 cp "$root"/bin/*.sh "$root/bin/barnabas" "$1/bin/"
 rm "$1/bin/build.sh"
+# The files of a ZIP download may lack their run bits.
+chmod a+x "$1"/bin/{kafka,zookeeper}-*.sh "$1/bin/barnabas"
 cp "$root/LICENSE" "$root/packaging/NOTICE" "$1/"
 cp "$root/config/grafana-dashboard.json" "$1/config/"
 [ -e "$1/config/server.properties" ] || cp "$root/config/server.properties" "$1/config/"

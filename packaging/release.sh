@@ -41,11 +41,11 @@ images=localhost/barnabas-release-$$
 trap 'rm -rf "$work"; buildah manifest rm "$images" >/dev/null 2>&1 || true' EXIT
 rm -rf "$output"
 
-export IsBarnabasRelease=true ContinuousIntegrationBuild=true
+export IsBarnabasRelease=true BARNABAS_STRICT=1 ContinuousIntegrationBuild=true
 echo "Building the packages of $version..." >&2
 dotnet pack Packages.slnf --configuration Release --output "$output/packages" --nologo --verbosity quiet
 packaging/archive.sh --no-build --output "$output/archives" --native "linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')"
-if [ -d artifacts/native ]; then cp artifacts/native/barnabas-"$version"-* "$output/archives"; fi
+if compgen -G "artifacts/native/*" >/dev/null; then cp artifacts/native/barnabas-"$version"-* "$output/archives"; fi
 packaging/archive.sh --no-build --output "$output/archives"
 (cd "$output/archives" && sha256sum barnabas-* >SHA256SUMS)
 

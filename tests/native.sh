@@ -4,6 +4,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
+export BARNABAS_STRICT=1
 home=$PWD/artifacts/native-tests
 rm -rf "$home"
 archive=$(packaging/archive.sh --native --output "$home" linux-x64)

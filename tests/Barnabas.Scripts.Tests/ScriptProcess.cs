@@ -10,6 +10,8 @@ internal static class ScriptProcess
     /// <summary>Between its fork and its exec, another test's child may hold a script open for writing. Linux refuses to run such a file.</summary>
     public static Process Start(ProcessStartInfo start)
     {
+        // As far as a later bash can behave like that of macOS.
+        start.Environment["BASH_COMPAT"] = "3.2";
         lock (Starting)
         {
             return Process.Start(start)!;

@@ -12,14 +12,14 @@ internal sealed class ScriptedClone : IAsyncDisposable
 
     // Like MSBuild, it reuses an intermediate file that is newer than the source, and leaves a compiler server behind.
     private const string Dotnet = """
+        [ "$1" != --list-runtimes ] || exit
         for argument; do
-            case $previous in --output) output=$argument ;; esac
             case $argument in
                 -p:PublishReadyToRun=true) kind=compiled ;;
                 -p:PublishReadyToRun=false) kind=plain ;;
-                -p:ArtifactsPath=*) work=${argument#*=} ;;
+                -p:IsServerBuild=true) work=artifacts/server-build ;;
+                -p:PublishDir=*) output=${argument#*=../../} ;;
             esac
-            previous=$argument
         done
         # The clock of file times may tick only every 10 ms.
         sleep 0.02

@@ -10,6 +10,8 @@ internal sealed class ScriptedRepository : IDisposable
     public ScriptedRepository()
     {
         File.Copy(Path.Combine(Repository.Root, "test.sh"), Path.Combine(_root, "test.sh"));
+        Directory.CreateDirectory(Path.Combine(_root, "bin"));
+        File.Copy(Path.Combine(Repository.Root, "bin", "find-runtime.sh"), Path.Combine(_root, "bin", "find-runtime.sh"));
         Directory.CreateDirectory(Path.Combine(_root, "tests", "runner"));
         foreach (string part in Directory.GetFiles(Path.Combine(Repository.Root, "tests", "runner"), "*.sh"))
         {
@@ -25,7 +27,13 @@ internal sealed class ScriptedRepository : IDisposable
         Script(Path.Combine(_root, "commands", "sudo"), "exec \"$@\"");
         foreach (string command in (string[])["dotnet", "apt-get", "dpkg", "micromamba"])
         {
-            Script(Path.Combine(_root, "commands", command), $"echo \"{command} $*\" >>'{_root}/commands.log'");
+            Script(Path.Combine(_root, "commands", command), $"[ \"$1\" = --list-runtimes ] || echo \"{command} $*\" >>'{_root}/commands.log'");
+        }
+
+        // That is the awk of macOS.
+        if (File.Exists("/usr/bin/original-awk"))
+        {
+            File.CreateSymbolicLink(Path.Combine(_root, "commands", "awk"), "/usr/bin/original-awk");
         }
 
         AllowSkips();
@@ -61,7 +69,7 @@ internal sealed class ScriptedRepository : IDisposable
             echo '<test id="1" name="a &lt; b" time="1.5" type="{{name}}.T" method="Reads" />'{,} >"$6"
             shift 6
             echo "$*" >>tests/{{name}}/runs
-            echo "all=$BARNABAS_ALL storm=$BARNABAS_STORM" >tests/{{name}}/switches
+            echo "all=$BARNABAS_ALL storm=$BARNABAS_STORM strict=$BARNABAS_STRICT" >tests/{{name}}/switches
             run=tests/{{name}}/$(wc -l <tests/{{name}}/runs)
             grep -v '^exit \|^wait$' "$run"
             grep -q '^wait$' "$run" && exec sleep 60
@@ -81,7 +89,7 @@ internal sealed class ScriptedRepository : IDisposable
         start.Environment["PATH"] = Path.Combine(_root, "commands") + ":" + Environment.GetEnvironmentVariable("PATH");
         start.Environment["TEST_SECONDS"] = $"{seconds}";
         start.Environment["CI"] = isCi ? "true" : null;
-        foreach (string inherited in (string[])["CONFIGURATION", "BARNABAS_ALL", "BARNABAS_STORM"])
+        foreach (string inherited in (string[])["CONFIGURATION", "BARNABAS_ALL", "BARNABAS_STORM", "BARNABAS_STRICT"])
         {
             start.Environment.Remove(inherited);
         }

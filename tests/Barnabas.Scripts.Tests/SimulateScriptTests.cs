@@ -90,13 +90,14 @@ public sealed class SimulateScriptTests : IDisposable
     /// <summary>Starts the script. Each simulator passes one seed, unless <paramref name="cases"/> has a shell case for it, and then waits to be killed.</summary>
     private Process Start(string arguments, string cases = "", int seedSeconds = 60)
     {
-        foreach (string script in (string[])["simulate.sh", "tests/runner/simulate-all.sh"])
+        foreach (string script in (string[])["simulate.sh", "bin/find-runtime.sh", "tests/runner/simulate-all.sh"])
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_root, script))!);
             File.Copy(Path.Combine(Repository.Root, script), Path.Combine(_root, script), overwrite: true);
         }
 
         ScriptedRepository.Script(Path.Combine(_root, "commands", "dotnet"), $$"""
+            [ "$1" != --list-runtimes ] || exit
             if [ "$1" = build ]; then
                 echo "$*" >>builds
                 exec mkdir -p artifacts/bin/Barnabas.Simulation{,.Replication,.Nodes,.Mirrors,.Services}/release

@@ -53,11 +53,11 @@ public sealed class StormPartTests : IDisposable
 
         Assert.Equal([ofInterop], _repository.RunsOf(Interop));
         Assert.Equal(ofBroker, _repository.RunsOf(Broker).SingleOrDefault());
-        Assert.Equal("all=1 storm=1", _repository.SwitchesOf(Interop));
+        Assert.Equal("all=1 storm=1 strict=1", _repository.SwitchesOf(Interop));
     }
 
     [Theory]
-    [InlineData("first", Interop, "seaweedfs")]
+    [InlineData("first", Interop, "seaweedfs nodejs")]
     [InlineData("chart", Kubernetes, "kubernetes-helm kubernetes-server etcd")]
     public void A_part_builds_and_installs_only_for_its_projects(string part, string project, string packages)
     {

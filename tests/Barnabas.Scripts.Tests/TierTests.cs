@@ -29,9 +29,10 @@ public sealed class TierTests : IDisposable
     public void Flags_and_names_select_the_projects(string arguments, int passed) => Assert.Equal($"{passed} passed, 0 failed", _repository.Test(arguments).LastLine);
 
     [Theory]
-    [InlineData("", "all= storm=")]
-    [InlineData("--all", "all=1 storm=")]
-    [InlineData("--storm --all", "all=1 storm=1")]
+    [InlineData("", "all= storm= strict=")]
+    [InlineData("--sdk", "all= storm= strict=")]
+    [InlineData("--all", "all=1 storm= strict=1")]
+    [InlineData("--storm --all", "all=1 storm=1 strict=1")]
     public void The_tests_learn_their_tier(string arguments, string switches)
     {
         _repository.Test(arguments);
@@ -88,8 +89,8 @@ public sealed class TierTests : IDisposable
 
     [Theory]
     [InlineData("--storm", "")]
-    [InlineData("--all --install", "kubernetes-helm seaweedfs")]
-    [InlineData("--storm --install", "kubernetes-helm seaweedfs kubernetes-server etcd")]
+    [InlineData("--all --install", "kubernetes-helm seaweedfs nodejs")]
+    [InlineData("--storm --install", "kubernetes-helm seaweedfs nodejs kubernetes-server etcd")]
     public void Only_the_storm_installs_the_servers_of_Kubernetes(string arguments, string packages)
     {
         Assert.Contains("NOT INSTALLED: absent-helm", _repository.Test(arguments).Output);

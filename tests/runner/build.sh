@@ -44,7 +44,7 @@ build() {
 }
 
 precompile() {
-    within 600 tests/runner/precompile.sh "$flavour" >"$results/precompile.log" 2>&1 ||
+    within 600 bash tests/runner/precompile.sh "$flavour" >"$results/precompile.log" 2>&1 ||
         note "not compiled ahead of time, so the tests take longer: see $results/precompile.log"
 }
 

@@ -73,9 +73,11 @@ is_needed() {
         chromium | prometheus | oidc-provider) users=Console.EndToEnd ;;
         postgresql | mariadb-server-core) users=Outbox.EndToEnd ;;
         logrotate | zsh | fish) users=Tools.EndToEnd ;;
+        original-awk) users=Scripts ;;
         python3-kazoo) users=Servers.EndToEnd ;;
         krb5-* | *-gssapi*) users=Interop ;;
         seaweedfs | azurite) users='Interop|Servers.EndToEnd' ;;
+        nodejs) users='Interop|Servers.EndToEnd|Console.EndToEnd' ;;
         wine* | qemu-* | *-arm64-cross) users=Platforms ;;
         zip) users='Platforms|Kubernetes' ;;
         kubernetes-* | etcd | bubblewrap | buildah | debootstrap | docker-registry | skopeo) users=Kubernetes ;;

@@ -2,8 +2,8 @@
 
 system_packages=(
     kcat python3-kafka python3-confluent-kafka python3-gssapi python3-kazoo openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl
-    curl chromium npm prometheus logrotate zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
-    postgresql mariadb-server-core
+    curl chromium prometheus logrotate zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
+    postgresql mariadb-server-core original-awk
 )
 if [ $tier = storm ]; then
     system_packages+=(bubblewrap buildah debootstrap docker-registry procps skopeo wine wine64 zip qemu-user-static libstdc++6-arm64-cross)
