@@ -12,13 +12,16 @@ permissions:
 concurrency: release
 
 env:
+  BARNABAS_STRICT: 1
   DOTNET_CLI_TELEMETRY_OPTOUT: 1
   DOTNET_NOLOGO: 1
 
 jobs:
-  # Native code is compiled on the system that it is for.
+  # Native code is compiled on the system that it is for. If that fails, or the result moves no record, the release lacks that archive.
   native:
+    continue-on-error: true
     strategy:
+      fail-fast: false
       matrix:
         include:
           - { os: windows-2025, rid: win-x64, unpack: unzip -q }
@@ -32,56 +35,75 @@ jobs:
     env:
       IsBarnabasRelease: true
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - if: runner.os == 'Windows'
         run: choco install zip --yes
       - run: packaging/archive.sh --native ${{ matrix.rid }}
       - run: |
           ${{ matrix.unpack }} artifacts/archives/*
           tests/move-a-record.sh --start ./barnabas-*-native/libs/barnabas*
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: native-${{ matrix.rid }}
           path: artifacts/archives
           if-no-files-found: error
 
+  # On the system on which the storm tests these steps.
   build:
     needs: native
     runs-on: ubuntu-24.04
     timeout-minutes: 150
+    container:
+      image: debian:12
+      options: --privileged --init --shm-size 6g
+    env:
+      # An overlay cannot lie on the container's own.
+      STORAGE_DRIVER: vfs
+    defaults:
+      run:
+        shell: bash
     steps:
-      - uses: actions/checkout@v4
+      - name: Install what the checkout, the SDK, the release and its tests need
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends ca-certificates curl git libicu72 libssl3 procps python3 unzip \
+            buildah gcc libc6-dev zip wine wine64 qemu-user-static libstdc++6-arm64-cross
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
-          global-json-file: global.json
-      # With BARNABAS_ARCHIVES, the tests under Wine and QEMU need no --storm.
-      - name: Install Wine and QEMU
+          dotnet-version: 10.0.x
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - name: Install Helm
         run: |
-          sudo apt-get update
-          sudo apt-get install --yes --no-install-recommends wine wine64 zip qemu-user-static libstdc++6-arm64-cross
-      - uses: actions/download-artifact@v4
+          micromamba create --yes --prefix /opt/helm --override-channels --channel conda-forge kubernetes-helm=4
+          ln -s /opt/helm/bin/helm /usr/local/bin
+      - uses: actions/download-artifact@v8
         with:
           pattern: native-*
           merge-multiple: true
           path: artifacts/native
       - run: packaging/release.sh "ghcr.io/$GITHUB_REPOSITORY_OWNER"
-      - name: Test
-        run: |
-          ./test.sh --sdk
-          BARNABAS_ARCHIVES=artifacts/release/archives ./test.sh --all Platforms Packages
-      - uses: actions/upload-artifact@v4
+      # With BARNABAS_ARCHIVES, the tests under Wine and QEMU need no --storm.
+      - run: BARNABAS_ARCHIVES=artifacts/release/archives ./test.sh --all Platforms Packages
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: artifacts/release
           if-no-files-found: error
+
+  platforms:
+    uses: ./.github/workflows/platforms.yml
 
   native-tests:
     uses: ./.github/workflows/tests.yml
@@ -94,29 +116,35 @@ jobs:
       tier: storm
 
   publish:
-    needs: [build, native-tests, storm]
+    needs: [build, platforms, native-tests, storm]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       contents: write
       packages: write
+      # For NuGet's trusted publishing.
+      id-token: write
     env:
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
-          global-json-file: global.json
-      - uses: actions/download-artifact@v4
+          dotnet-version: 10.0.x
+      - uses: actions/download-artifact@v8
         with:
           name: release
           path: artifacts/release
       # Helm and skopeo read Docker's logins.
       - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+      - uses: NuGet/login@v1
+        id: nuget
+        with:
+          user: ${{ vars.NUGET_USER }}
       - run: packaging/push.sh https://api.nuget.org/v3/index.json
         env:
-          NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
+          NUGET_API_KEY: ${{ steps.nuget.outputs.NUGET_API_KEY }}
       - run: gh release create "$GITHUB_REF_NAME" artifacts/release/archives/* --verify-tag --generate-notes

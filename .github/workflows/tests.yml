@@ -1,4 +1,4 @@
-# Runs the first tier on four platforms and the image on every push, --all on main, and the parts of the storm every night (CONTRIBUTING.md).
+# On Debian, runs the first tier on every push, --all on main, and the parts of the storm every night (CONTRIBUTING.md).
 name: Tests
 
 on:
@@ -29,6 +29,7 @@ concurrency:
   cancel-in-progress: ${{ github.ref != 'refs/heads/main' }}
 
 env:
+  BARNABAS_STRICT: 1
   TIER: >-
     ${{ inputs.tier
     || (github.event_name == 'schedule' && 'storm')
@@ -43,7 +44,7 @@ jobs:
     outputs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: list
@@ -79,21 +80,21 @@ jobs:
           apt-get update
           apt-get install --yes --no-install-recommends ca-certificates curl git libicu72 libssl3 procps python3 unzip
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # With the commits of the earlier releases.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
-          global-json-file: global.json
-      - uses: actions/cache@v4
+          dotnet-version: 10.0.x
+      - uses: actions/cache@v6
         id: kafka
         if: env.TIER != 'quick'
         with:
           path: ${{ env.BARNABAS_REFERENCE }}
           key: kafka-${{ env.KAFKA_VERSIONS }}
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         if: env.TIER != 'quick'
         with:
           path: ~/.cache/barnabas-tests
@@ -108,8 +109,8 @@ jobs:
               "https://archive.apache.org/dist/kafka/$version/kafka_2.13-$version.tgz"
             tar -xzf /tmp/kafka.tgz -C "$BARNABAS_REFERENCE"
           done
-      # For Helm and the servers of Kubernetes.
-      - uses: mamba-org/setup-micromamba@v2
+      # For Helm, Node.js and the servers of Kubernetes.
+      - uses: mamba-org/setup-micromamba@v3
         if: env.TIER != 'quick'
         with:
           init-shell: none
@@ -122,46 +123,8 @@ jobs:
             native) apt-get install --yes gcc && tests/native.sh --install ;;
           esac
       # Also after a success, because the logs are the only record of a flaky test.
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: test-results-${{ matrix.part }}
           path: artifacts/test-results
-
-  platform:
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - { os: windows-2025, barnabas: bin/windows/barnabas.bat, test: dotnet test --solution Barnabas.slnx -p:Optimize=true }
-          - { os: macos-15, barnabas: bin/barnabas, test: ./test.sh --sdk }
-          - { os: ubuntu-24.04-arm, barnabas: bin/barnabas, test: ./test.sh --sdk }
-    name: ${{ matrix.os }}
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-      - uses: actions/setup-dotnet@v4
-        with:
-          global-json-file: global.json
-      - name: The first tier
-        run: ${{ matrix.test }}
-      - name: The README's first command
-        if: ${{ !cancelled() }}
-        shell: bash
-        run: tests/move-a-record.sh --start ${{ matrix.barnabas }}
-
-  image:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-      - run: docker build --tag barnabas .
-      - run: docker run --detach --name barnabas barnabas
-      - run: tests/move-a-record.sh docker exec --interactive barnabas bin/barnabas
-      - if: failure()
-        run: docker logs barnabas
