@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tests.Support;
@@ -19,7 +20,7 @@ public sealed class OddFileSystemTests : IDisposable
     {
         const int ReadWrite = 2;
         const int TryLock = 2;
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has two kinds of locks.");
+        Assert.SkipUnless(LinuxPaths.AreOn, "Only Linux has two kinds of locks.");
         string path = _root.Combine(".lock");
         using IDisposable ours = FileDisk.Instance.TryLock(path)!;
         int other = Open(Encoding.UTF8.GetBytes(path + '\0'), ReadWrite);
@@ -83,6 +84,7 @@ public sealed class OddFileSystemTests : IDisposable
     [Fact]
     public async Task Empty_read_without_waiting_is_the_end_only_if_the_file_ends_there()
     {
+        Assert.SkipUnless(LinuxPaths.AreOn, "Only Linux reads without waiting.");
         string path = _root.Combine("file");
         using IDiskFile file = FileDisk.Instance.Open(path, create: true);
         file.Write("abc"u8, 0);

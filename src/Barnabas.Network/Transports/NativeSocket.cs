@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Network.Transports;
@@ -19,7 +20,7 @@ internal static unsafe partial class NativeSocket
     /// <summary>With an even value, the kernel sends the pending acknowledgement, and goes on delaying later ones.</summary>
     private const int QuickAckOnce = 2;
 
-    public static bool IsAvailable { get; } = OperatingSystem.IsLinux();
+    public static bool IsAvailable { get; } = LinuxPaths.AreOn;
 
     /// <summary>Whether sendfile exists and takes a 64-bit position. The name sendfile64 is no alternative, because musl does not export it.</summary>
     public static bool HasSendFile { get; } = IsAvailable

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Network.Transports;
 
@@ -21,7 +22,7 @@ internal sealed class Pacing
     /// <summary>Turns BBR off for a socket that does not listen yet. Returns null if the system does not use BBR, or does not allow the change.</summary>
     public static Pacing? TakeFrom(Socket listener)
     {
-        if (!OperatingSystem.IsLinux())
+        if (!LinuxPaths.AreOn)
         {
             return null;
         }

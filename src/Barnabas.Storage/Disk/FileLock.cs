@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Storage.Disk;
@@ -75,7 +76,7 @@ internal sealed partial class FileLock : IDisposable
 
     private void LockRecords()
     {
-        if (OperatingSystem.IsWindows() || (OperatingSystem.IsLinux() && !TryLockOpenFile()))
+        if (OperatingSystem.IsWindows() || (LinuxPaths.AreOn && !TryLockOpenFile()))
         {
             _file.Lock(0, long.MaxValue);
         }

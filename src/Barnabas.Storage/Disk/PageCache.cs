@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Storage.Disk;
@@ -25,7 +26,7 @@ internal static unsafe partial class PageCache
     private const int NotNeeded = 4;
 
     /// <summary>Whether preadv2 exists: the C library of some small distributions lacks it.</summary>
-    private static readonly bool CanReadWithoutWait = OperatingSystem.IsLinux()
+    private static readonly bool CanReadWithoutWait = LinuxPaths.AreOn
         && NativeLibrary.TryLoad("libc", typeof(PageCache).Assembly, null, out nint library)
         && NativeLibrary.TryGetExport(library, "preadv2", out _);
 
@@ -44,7 +45,7 @@ internal static unsafe partial class PageCache
     public static void StartReading(SafeFileHandle file, long position, long length)
     {
         // Ignore a failure: it shows again when the range is read.
-        if (OperatingSystem.IsLinux())
+        if (LinuxPaths.AreOn)
         {
             _ = Advise(file, position, length, NeededSoon);
         }
@@ -52,7 +53,7 @@ internal static unsafe partial class PageCache
 
     public static void StartWriteBack(SafeFileHandle file, long position, long length)
     {
-        if (OperatingSystem.IsLinux() && SyncFileRange(file, position, length, BeginWriting) != 0)
+        if (LinuxPaths.AreOn && SyncFileRange(file, position, length, BeginWriting) != 0)
         {
             int error = Marshal.GetLastPInvokeError();
             throw new IOException($"Cannot begin to write bytes {position} to {position + length} of a file: {Marshal.GetPInvokeErrorMessage(error)}", error);
@@ -62,7 +63,7 @@ internal static unsafe partial class PageCache
     public static void Drop(SafeFileHandle file, long position, long length)
     {
         // posix_fadvise returns its error and does not set errno.
-        if (OperatingSystem.IsLinux() && Advise(file, position, length, NotNeeded) is var error and not 0)
+        if (LinuxPaths.AreOn && Advise(file, position, length, NotNeeded) is var error and not 0)
         {
             throw new IOException($"Cannot drop bytes {position} to {position + length} of a file from the cache: {Marshal.GetPInvokeErrorMessage(error)}", error);
         }

@@ -1,4 +1,5 @@
 using System.IO.MemoryMappedFiles;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Storage.Disk;
@@ -14,7 +15,7 @@ internal sealed class SharedMemory() : HostFiles(Folder)
         try
         {
             bool isInPod = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null;
-            return OperatingSystem.IsLinux() && IsLasting(File.ReadLines("/proc/self/mounts"), isInPod);
+            return LinuxPaths.AreOn && IsLasting(File.ReadLines("/proc/self/mounts"), isInPod);
         }
         catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
         {

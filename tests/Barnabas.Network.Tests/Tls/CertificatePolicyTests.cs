@@ -75,6 +75,7 @@ public sealed class CertificatePolicyTests
     [InlineData(SslProtocols.Tls13)]
     public async Task Client_that_would_resume_its_session_gets_in_again_with_its_intermediate(SslProtocols version)
     {
+        Tls13.Require(when: version == SslProtocols.Tls13);
         var team = new TestAuthority("CN=team", _bench.Authority);
         var options = new SslClientAuthenticationOptions
         {

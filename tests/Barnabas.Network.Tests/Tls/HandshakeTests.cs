@@ -32,6 +32,7 @@ public sealed class HandshakeTests
     [InlineData("TLSv1.3", true)]
     public async Task Frames_of_every_size_arrive_whole_while_both_ends_send(string version, bool hasOwnThread)
     {
+        Tls13.Require(when: version == "TLSv1.3");
         _bench.Server[TlsSettings.EnabledProtocols] = version;
         await using TestServer server = _bench.Start();
         await using KafkaConnection connection = await _bench.ConnectAsync(server.Port, new() { HasOwnThread = hasOwnThread, ConnectTimeout = Bounds.Patience });
@@ -65,6 +66,7 @@ public sealed class HandshakeTests
     [InlineData("TLSv1.3")]
     public async Task Missing_certificate_is_explained_at_both_ends(string version)
     {
+        Tls13.Require(when: version == "TLSv1.3");
         _bench.Client[TlsSettings.EnabledProtocols] = version;
         await using TestServer server = _bench.Start(ClientAuth.Required);
         Assert.Contains("has no certificate: set ssl.keystore.location", await RefusalAsync(server));
@@ -147,6 +149,8 @@ public sealed class HandshakeTests
     [InlineData(TlsSettings.Ciphers, "TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256")]
     public async Task Ends_with_nothing_in_common_name_the_key(string key, string ofServer, string ofClient)
     {
+        Tls13.Require();
+        Assert.SkipWhen(OperatingSystem.IsWindows() && key == TlsSettings.Ciphers, "Windows chooses the cipher suites.");
         (_bench.Server[key], _bench.Client[key]) = (ofServer, ofClient);
         await using TestServer server = _bench.Start();
         Assert.Contains(key, await RefusalAsync(server));

@@ -26,6 +26,7 @@ public sealed class TlsOfferTests : IDisposable
     public async Task Suites_of_one_version_are_enough(string suite, bool atServer)
     {
         SkipSuitesOnWindows(TlsSettings.Ciphers);
+        Tls13.Require(when: suite == New);
         var bench = new TlsBench();
         (atServer ? bench.Server : bench.Client)[TlsSettings.Ciphers] = suite;
         await using TestServer server = bench.Start();

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using Barnabas.Network.Tests.Support;
 using Barnabas.Network.Transports;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Network.Tests.Transports;
 
@@ -60,7 +61,7 @@ public sealed class PacingTests
 
     private static Socket Listener(string congestionControl)
     {
-        if (!OperatingSystem.IsLinux())
+        if (!LinuxPaths.AreOn)
         {
             throw Skipped("Only Linux lets a socket choose its congestion control.");
         }

@@ -1,6 +1,7 @@
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tests.Support;
 using Barnabas.Network.Transports.Polling;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Network.Tests.Transports;
 
@@ -12,7 +13,7 @@ public sealed class PollerTests
 
     private readonly SocketServerOptions _options = new() { Pollers = new Pollers(1) };
 
-    public PollerTests() => Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has epoll.");
+    public PollerTests() => Assert.SkipUnless(LinuxPaths.AreOn, "Only Linux has epoll.");
 
     [Fact]
     public async Task Requests_that_hang_on_the_polling_thread_hold_up_no_other_connection()

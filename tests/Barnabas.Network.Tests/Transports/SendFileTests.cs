@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Barnabas.Network.Tests.Support;
 using Barnabas.Network.Transports;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Records;
 
 namespace Barnabas.Network.Tests.Transports;
@@ -9,7 +10,7 @@ namespace Barnabas.Network.Tests.Transports;
 public sealed class SendFileTests
 {
     [Fact]
-    public void Sendfile_is_found_on_64_bit_Linux() => Assert.Equal(OperatingSystem.IsLinux() && Environment.Is64BitProcess, NativeSocket.HasSendFile);
+    public void Sendfile_is_found_on_64_bit_Linux() => Assert.Equal(LinuxPaths.AreOn && Environment.Is64BitProcess, NativeSocket.HasSendFile);
 
     [Fact]
     public async Task Range_is_copied_if_there_is_no_sendfile()

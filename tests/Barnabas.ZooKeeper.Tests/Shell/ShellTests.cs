@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Barnabas.ZooKeeper.Tests.Shell;
 
 public sealed class ShellTests : Lab
@@ -23,7 +25,8 @@ public sealed class ShellTests : Lab
         string address = Configure().Address;
         var result = await ShellAsync([address, "ls", "/"]);
         Assert.Equal(1, result.ExitCode);
-        Assert.StartsWith($"KeeperErrorCode = ConnectionLoss for /\n{address}: Connection refused", result.Error);
+        string refused = new SocketException((int)SocketError.ConnectionRefused).Message;
+        Assert.StartsWith($"KeeperErrorCode = ConnectionLoss for /\n{address}: {refused}", result.Error);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Network.Transports.Polling;
 
@@ -28,7 +29,7 @@ internal sealed class Pollers(int count)
     /// the thread pool, which adds threads when some are stuck.
     /// </summary>
     public static Pollers? OfProcess { get; } =
-        OperatingSystem.IsLinux() && Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS") == "1"
+        LinuxPaths.AreOn && Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS") == "1"
             ? new Pollers(Environment.ProcessorCount)
             : null;
 

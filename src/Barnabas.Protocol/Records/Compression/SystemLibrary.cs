@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Diagnostics;
+
 namespace Barnabas.Protocol.Records;
 
 /// <summary>Checks whether one of Linux's compression libraries can be used.</summary>
@@ -6,7 +8,7 @@ internal static class SystemLibrary
     /// <summary>Whether the library loads and is recent enough. Makes a real call, so that an application's import resolver is consulted.</summary>
     public static bool HasVersion(Func<int> version, int atLeast)
     {
-        if (!OperatingSystem.IsLinux())
+        if (!LinuxPaths.AreOn)
         {
             return false;
         }
