@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
@@ -19,8 +20,8 @@ internal static class RestoredRetention
         var now = SavedRetention.Of(node.TopicDefaults.Log);
         (ConfigDefinition Key, string Old, bool IsShorter)[] limits =
         [
-            (ConfigTable.Topic[TopicConfigs.RetentionMs.Name], $"{old.Ms}", IsLower(now.Ms, old.Ms)),
-            (ConfigTable.Topic[TopicConfigs.RetentionBytes.Name], $"{old.Bytes}", IsLower(now.Bytes, old.Bytes)),
+            (ConfigTable.Topic[TopicConfigs.RetentionMs.Name], old.Ms.ToString(CultureInfo.InvariantCulture), IsLower(now.Ms, old.Ms)),
+            (ConfigTable.Topic[TopicConfigs.RetentionBytes.Name], old.Bytes.ToString(CultureInfo.InvariantCulture), IsLower(now.Bytes, old.Bytes)),
             (ConfigTable.Topic[TopicConfigs.CleanupPolicy.Name], "", now.Deletes && !old.Deletes),
         ];
 

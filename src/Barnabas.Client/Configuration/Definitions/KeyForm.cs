@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Barnabas.Client.Configuration.Definitions;
 
 /// <summary>Short forms to declare keys of each type. Stateless.</summary>
@@ -7,11 +9,11 @@ internal static class KeyForm
 
     public static ClientKey Flag(string name, bool standard, string doc) => New(name, ClientKeyType.Boolean, standard ? "true" : "false", doc);
 
-    public static ClientKey Short(string name, int standard, string doc) => New(name, ClientKeyType.Short, $"{standard}", doc);
+    public static ClientKey Short(string name, int standard, string doc) => New(name, ClientKeyType.Short, Text(standard), doc);
 
-    public static ClientKey Int(string name, int? standard, string doc) => New(name, ClientKeyType.Int, standard is null ? null : $"{standard}", doc);
+    public static ClientKey Int(string name, int? standard, string doc) => New(name, ClientKeyType.Int, Text(standard), doc);
 
-    public static ClientKey Long(string name, long standard, string doc) => New(name, ClientKeyType.Long, $"{standard}", doc);
+    public static ClientKey Long(string name, long standard, string doc) => New(name, ClientKeyType.Long, Text(standard), doc);
 
     public static ClientKey Real(string name, string standard, string doc) => New(name, ClientKeyType.Double, standard, doc);
 
@@ -41,4 +43,7 @@ internal static class KeyForm
     }
 
     private static ClientKey New(string name, ClientKeyType type, string? standard, string doc) => new(name, type) { Default = standard, Doc = doc };
+
+    /// <summary>Some cultures, such as Swedish, have a minus sign that no key accepts.</summary>
+    private static string? Text(long? number) => number?.ToString(CultureInfo.InvariantCulture);
 }
