@@ -241,16 +241,36 @@ public abstract class TableSuite(TargetCluster target) : ClusterSuite(target)
     }
 
     [Fact]
-    public async Task A_json_null_is_unreadable_unless_the_type_says_that_it_may_be_null()
+    public async Task A_json_null_is_a_value()
     {
         string topic = await CreateCompactedAsync();
         await WriteAsync(topic, ("a", "null"));
-        await using var lists = Table<string, int[]>(topic, consumer: new() { ValueDeserializer = Deserializers.Json<int[]>() });
-        await using var numbers = Table<string, int?>(topic, consumer: new() { ValueDeserializer = Deserializers.Json<int?>() });
-        await Task.WhenAll(lists.WaitUntilCurrentAsync(Token), numbers.WaitUntilCurrentAsync(Token));
+        await using var table = Table<string, int[]?>(topic, consumer: new() { ValueDeserializer = Deserializers.Json<int[]>() });
+        await table.WaitUntilCurrentAsync(Token);
 
-        Assert.Contains("JSON's null", Assert.Throws<RecordDeserializationException>(() => lists["a"]).InnerException!.Message);
-        Assert.Null(numbers["a"]);
+        Assert.Null(table["a"]);
+        Assert.Null(table.Status.Problem);
+    }
+
+    [Theory]
+    [InlineData(Compact, long.MaxValue, 3_600_000, false)]
+    [InlineData(Compact, 3_600_000, -1, true)]
+    [InlineData("compact,delete", long.MaxValue, 3_600_000, true)]
+    [InlineData("delete", 3_600_000, -1, false)]
+    [InlineData("delete", 3_600_000, 3_600_000, true)]
+    public async Task A_hidden_value_is_a_problem_only_if_its_tombstone_can_be_removed(
+        string policy, long tombstoneMs, long retentionMs, bool isProblem)
+    {
+        string topic = await CreateTopicAsync(
+            "table", 2, ("cleanup.policy", policy), ("delete.retention.ms", $"{tombstoneMs}"), ("retention.ms", $"{retentionMs}"));
+        await using var producer = Producer<string, string?>();
+        await producer.SendAsync(new(topic, 0, null, "a", "hidden"), Token);
+        await producer.SendAsync(new(topic, 1, null, "a", null), Token);
+        await using var table = Table<string, string>(topic);
+        await table.WaitUntilCurrentAsync(Token);
+
+        Assert.Empty(table);
+        Assert.Equal(isProblem, table.Status.Problem is not null);
     }
 
     [Fact]

@@ -32,6 +32,7 @@ public sealed class TableContentTests
         }
 
         await AssertFollowsFromAsync(log);
+        _content.ConfirmHiddenValues();
         Assert.Equal(ConflictsOf(log), _content.Conflicts.Select(static versions => versions[0].Key).Order());
         _content.ForgetTombstones(beforeMs: 1);
         Assert.Equal(Latest(log), _content.Rows.ToDictionary(static row => row.Key, static row => row.Value));
@@ -57,6 +58,18 @@ public sealed class TableContentTests
             Assert.Equal(Latest(rows), watched);
             Assert.Equal(watched.Count, _content.Count);
         }
+    }
+
+    [Fact]
+    public void A_key_is_no_conflict_between_its_tombstones()
+    {
+        _content.Apply(RowOf(key: 1, partition: 0, offset: 0, timestamp: 1), nowMs: 0);
+        _content.Apply(RowOf(key: 1, partition: 1, offset: 0, timestamp: 2, isTombstone: true), nowMs: 0);
+        Assert.Equal(0, _content.ConflictCount);
+
+        _content.Apply(RowOf(key: 1, partition: 0, offset: 1, timestamp: 2, isTombstone: true), nowMs: 0);
+        _content.ConfirmHiddenValues();
+        Assert.Equal(0, _content.ConflictCount);
     }
 
     [Fact]

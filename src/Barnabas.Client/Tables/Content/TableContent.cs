@@ -20,6 +20,9 @@ internal sealed class TableContent<TKey, TValue>
 
     private readonly HashSet<TKey> _conflicts = new(KeyComparer.Of<TKey>());
 
+    /// <summary>The keys whose tombstone hides a value, but that are no conflicts before <see cref="ConfirmHiddenValues"/>.</summary>
+    private readonly HashSet<TKey> _hidden = new(KeyComparer.Of<TKey>());
+
     private readonly Dictionary<byte[], Row<TKey, TValue>> _unreadableKeys = new(KeyComparer.Of<byte[]>());
 
     /// <summary>A tombstone stays in the index for a while, because an older value may still come from another partition.</summary>
@@ -100,6 +103,13 @@ internal sealed class TableContent<TKey, TValue>
         {
             _unreadableKeys.Add(key, row);
         }
+    }
+
+    /// <summary>Counts the values that tombstones hide as conflicts. Until then, their own tombstones may be on the way.</summary>
+    public void ConfirmHiddenValues()
+    {
+        _conflicts.UnionWith(_hidden);
+        _hidden.Clear();
     }
 
     /// <summary>Forgets the tombstones that were read before a time, except those that hide a value in another partition.</summary>
@@ -225,9 +235,14 @@ internal sealed class TableContent<TKey, TValue>
         }
 
         Row<TKey, TValue>? latest = versions.MaxBy(static version => (version.Timestamp, version.Partition));
-        if (latest is { IsTombstone: false } ? latest.IsOutdated : Array.Exists(versions, static version => !version.IsTombstone))
+        _hidden.Remove(old.Key);
+        if (latest is { IsTombstone: false, IsOutdated: true })
         {
             _conflicts.Add(old.Key);
+        }
+        else if (latest is { IsTombstone: true } && Array.Exists(versions, static version => !version.IsTombstone))
+        {
+            _hidden.Add(old.Key);
         }
         else
         {

@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json.Nodes;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Records;
@@ -14,9 +12,6 @@ namespace Barnabas.Client.Tables.Reading;
 /// </summary>
 internal sealed class GuardedDeserializer<T>(IDeserializer<T> inner, RecordPart part) : IDeserializer<Deserialized<T>>
 {
-    /// <summary>These types stand for any JSON, or say that they may be null.</summary>
-    private static readonly bool ExpectsNull = typeof(T).IsValueType || typeof(T).IsAssignableFrom(typeof(JsonNode));
-
     /// <summary>For keys, whether the same bytes give equal objects with equal hash codes; null before the first one.</summary>
     public bool? ComparesByValue { get; private set; }
 
@@ -32,7 +27,7 @@ internal sealed class GuardedDeserializer<T>(IDeserializer<T> inner, RecordPart 
 
         try
         {
-            return new(part == RecordPart.Key ? ReadKey(bytes, context) : ReadValue(bytes, context), null);
+            return new(part == RecordPart.Key ? ReadKey(bytes, context) : inner.Deserialize(bytes, isNull: false, context), null);
         }
         catch (Exception failure) when (failure is not SchemaRegistryUnavailableException && !DeserializerMemoryException.IsIn(failure))
         {
@@ -53,14 +48,5 @@ internal sealed class GuardedDeserializer<T>(IDeserializer<T> inner, RecordPart 
         T key = inner.Deserialize(bytes, isNull: false, context) ?? throw new InvalidDataException("The deserializer has returned null.");
         ComparesByValue ??= AreSameKey(key, inner.Deserialize(bytes, isNull: false, context with { Headers = headers }));
         return key;
-    }
-
-    /// <summary>Other nulls are the deserializer's own choice, as in a table that needs only the keys.</summary>
-    private T ReadValue(ReadOnlySpan<byte> bytes, SerializationContext context)
-    {
-        T value = inner.Deserialize(bytes, isNull: false, context);
-        return !ExpectsNull && value is null && bytes[Ascii.TrimEnd(bytes)].EndsWith("null"u8)
-            ? throw new InvalidDataException("The value is JSON's null. Only a record without a value deletes a key.")
-            : value;
     }
 }

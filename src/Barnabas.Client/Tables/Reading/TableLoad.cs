@@ -71,6 +71,10 @@ internal sealed class TableLoad<TKey, TValue>(string topic, TopicSurvey first, l
         IsCompacted = survey.IsCompacted ?? IsCompacted;
         Content.Trim(survey.Starts, nowMs);
         Content.ForgetTombstones(survey.Began.MonotonicMs - TombstoneGraceMs);
+        if (!survey.KeepsTombstones)
+        {
+            Content.ConfirmHiddenValues();
+        }
     }
 
     private Row<TKey, TValue> RowOf(ConsumerRecord<Deserialized<TKey>, Deserialized<TValue>> record)

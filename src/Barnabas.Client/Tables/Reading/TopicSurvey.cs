@@ -16,6 +16,9 @@ internal sealed record TopicSurvey(long Round, Moment Began, string? ClusterId, 
     /// <summary>Whether <c>cleanup.policy</c> includes <c>compact</c>; null if the brokers do not tell.</summary>
     public bool? IsCompacted { get; init; }
 
+    /// <summary>Whether neither compaction nor retention ever removes a tombstone; false if the brokers do not tell.</summary>
+    public bool KeepsTombstones { get; init; }
+
     /// <summary>Whether an earlier survey saw <c>barnabas restore</c> fill this topic, so that it is known to be complete now.</summary>
     public bool IsRestored { get; init; }
 

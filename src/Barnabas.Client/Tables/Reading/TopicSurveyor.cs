@@ -13,6 +13,9 @@ namespace Barnabas.Client.Tables.Reading;
 /// <summary>Sends the requests of a <see cref="TopicSurvey"/>. For one caller at a time.</summary>
 internal sealed class TopicSurveyor(string topic, ClientOptions options, ILogger logger) : IAsyncDisposable
 {
+    /// <summary>Ten years. Operators spell "forever" as any large number, and <c>delete.retention.ms</c> has no other way.</summary>
+    private const long ForeverMs = 3650 * TimeSpan.MillisecondsPerDay;
+
     private readonly AdminClient _admin = new(options.Connect(new AdminOptions()) with
     {
         DefaultApiTimeoutMs = options.RequestTimeoutMs,
@@ -44,6 +47,7 @@ internal sealed class TopicSurveyor(string topic, ClientOptions options, ILogger
         {
             TombstoneRetention = _configured.TombstoneRetention,
             IsCompacted = _configured.IsCompacted,
+            KeepsTombstones = _configured.KeepsTombstones,
             IsRestored = _restoredTopic == survey.TopicId,
         };
     }
@@ -59,6 +63,19 @@ internal sealed class TopicSurveyor(string topic, ClientOptions options, ILogger
     }
 
     public ValueTask DisposeAsync() => _admin.DisposeAsync();
+
+    private static bool? HasPolicy(ConfigDescription settings, string policy) =>
+        settings.Find("cleanup.policy")?.Value?.Contains(policy, StringComparison.Ordinal);
+
+    private static long? NumberOf(ConfigDescription settings, string key) =>
+        long.TryParse(settings.Find(key)?.Value, CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    private static bool KeepsTombstones(ConfigDescription settings)
+    {
+        bool surviveCompaction = HasPolicy(settings, "compact") == false || NumberOf(settings, "delete.retention.ms") >= ForeverMs;
+        bool isUnlimited = NumberOf(settings, "retention.ms") is < 0 or >= ForeverMs && NumberOf(settings, "retention.bytes") < 0;
+        return surviveCompaction && (isUnlimited || HasPolicy(settings, "delete") == false);
+    }
 
     private async Task<TopicSurvey> IdentifyAsync(long round, CancellationToken cancellation)
     {
@@ -90,20 +107,20 @@ internal sealed class TopicSurveyor(string topic, ClientOptions options, ILogger
             throw new KafkaException(ErrorCode.PolicyViolation, $"barnabas restore has not finished filling {topic}.");
         }
 
-        if (long.TryParse(settings.Find("delete.retention.ms")?.Value, CultureInfo.InvariantCulture, out long ms))
+        if (NumberOf(settings, "delete.retention.ms") is { } ms)
         {
             // Kafka allows values that a TimeSpan cannot hold.
             survey = survey with { TombstoneRetention = TimeSpan.FromMilliseconds(Math.Min(ms, 1L << 48)) };
         }
 
-        survey = survey with { IsCompacted = settings.Find("cleanup.policy")?.Value?.Contains("compact", StringComparison.Ordinal) };
+        survey = survey with { IsCompacted = HasPolicy(settings, "compact"), KeepsTombstones = KeepsTombstones(settings) };
         if (warns && survey.IsCompacted == false)
         {
             TableLog.NotCompacted(logger, topic);
         }
         else if (warns && survey.TombstoneRetention < ReadProgress.MinTombstoneRetention)
         {
-            TableLog.ShortRetention(logger, topic, ms);
+            TableLog.ShortRetention(logger, topic, (long)survey.TombstoneRetention.TotalMilliseconds);
         }
 
         return survey;
