@@ -30,7 +30,10 @@ internal sealed class KeyChange(KeyedRecord first)
     /// <summary>Whether the revert has appended here after its last record in the key's other partitions.</summary>
     public bool IsAppendedLast { get; set; }
 
-    public bool NeedsCorrection => IsInPeriod && !HaveSameContent(Wanted, Last);
+    /// <summary>Whether the period or the revert has written here. A record of the revert may overtake another writer's.</summary>
+    public bool IsTouched => IsInPeriod || AppendedAt >= 0;
+
+    public bool NeedsCorrection => IsTouched && !HaveSameContent(Wanted, Last);
 
     public KeyedRecord Wanted => Later ?? Reverted;
 

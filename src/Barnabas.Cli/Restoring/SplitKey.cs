@@ -51,8 +51,7 @@ internal static class SplitKey
 
         // Another attempt can break a tie, but cannot overtake a timestamp from the future.
         bool hasGivenUp = home.IsAppendedLast && home.Last.Timestamp < newest.Last.Timestamp;
-        bool isTouched = newest.IsInPeriod || newest.AppendedAt >= 0;
-        return isTouched && !hasGivenUp && !KeyChange.HaveSameContent(newest.Last, home.Wanted) ? newest : null;
+        return newest.IsTouched && !hasGivenUp && !KeyChange.HaveSameContent(newest.Last, home.Wanted) ? newest : null;
     }
 
     private static (long Timestamp, int Partition) RankOf(KeyedRecord record) => (record.Timestamp, record.Partition);

@@ -171,6 +171,22 @@ public sealed class KeyChangesTests
     }
 
     [Fact]
+    public async Task A_write_that_the_repeated_value_has_overtaken_is_appended_again_although_another_partition_has_a_newer_one()
+    {
+        Append("a", "good");
+        Append("a", null, partition: 1);
+        KeyChanges changes = await FindAsync(TimeCut.At([1, 1]), TimeCut.At([2, 2]));
+        KeyedRecord repeated = Assert.Single(changes.Corrections);
+
+        Append("a", "overtaken");
+        changes.OnAppended(repeated, Append("a", "good"));
+        Append("a", "newest", partition: 1);
+        _log[2..].ForEach(changes.Add);
+
+        Assert.Equal("0 a=overtaken, 1 a=newest", Revert(changes));
+    }
+
+    [Fact]
     public async Task A_timestamp_from_the_future_does_not_make_a_revert_append_forever()
     {
         Append("a", "good");
