@@ -143,9 +143,17 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             return;
         }
 
-        if (!isKey)
+        try
         {
-            schemas?.CheckRulesOfAllTypes();
+            if (!isKey)
+            {
+                schemas?.CheckRulesOfAllTypes();
+            }
+        }
+        catch (RegistryException e) when (!options.RequiresRegistry)
+        {
+            // As in an outage, a value that needs no schema does not depend on the registry.
+            warn($"The records cannot be checked against the subjects that begin with {options.Topic}-. {e.Message}");
         }
 
         _mayLackSchema = true;

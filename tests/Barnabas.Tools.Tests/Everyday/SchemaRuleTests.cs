@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 
@@ -107,6 +108,33 @@ public sealed class SchemaRuleTests : Workstation
         await LinesAsync("produce orders --raw", "text");
 
         Assert.Equal(4, (await ReadAsync("orders")).Length);
+    }
+
+    [Fact]
+    public async Task A_registry_that_fails_to_list_its_subjects_stops_plain_text_only_if_it_is_required()
+    {
+        const string Configured = "produce orders --command-config ~/client";
+        string url = $"http://127.0.0.1:{Ports.Next()}/";
+        using HttpListener registry = new() { Prefixes = { url } };
+        registry.Start();
+        await File.WriteAllTextAsync(Path.Combine(Home, "client"), $"schema.registry.url={url}\nschema.registry.max.retries=0");
+        _ = Task.Run(ServeAsync);
+
+        Assert.Contains("cannot be checked against the subjects that begin with orders-", await NotesAsync(Configured, "text"));
+        Assert.Contains("Add --raw", await ErrorAsync($"{Configured} --schema-registry {url}", "text"));
+
+        Assert.Single(await ReadAsync("orders"));
+
+        async Task ServeAsync()
+        {
+            while (registry.IsListening)
+            {
+                HttpListenerContext call = await registry.GetContextAsync();
+                bool isList = call.Request.Url!.AbsolutePath == "/subjects";
+                call.Response.StatusCode = isList ? 504 : 404;
+                call.Response.Close(isList ? [] : [.. """{"error_code":40401,"message":"No such subject"}"""u8], willBlock: false);
+            }
+        }
     }
 
     [Fact]
