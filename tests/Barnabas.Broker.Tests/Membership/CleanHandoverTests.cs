@@ -37,6 +37,7 @@ public sealed class CleanHandoverTests : IDisposable
     private readonly Partition _shared;
     private readonly Partition _alone;
     private TaskCompletionSource? _diskThread;
+    private Action? _onHurry;
     private long _heartbeats;
 
     public CleanHandoverTests()
@@ -48,7 +49,7 @@ public sealed class CleanHandoverTests : IDisposable
         table.Put("t", Guid.Empty, [_shared, _alone], []);
         _handover = new CleanHandover(table, _hold, context.Tasks, NullLogger.Instance)
         {
-            HurryFollowers = static () => { },
+            HurryFollowers = () => _onHurry?.Invoke(),
             Heartbeats = () => Volatile.Read(ref _heartbeats),
         };
         var handler = new ProduceHandler(
@@ -129,6 +130,26 @@ public sealed class CleanHandoverTests : IDisposable
 
         Assert.Equal(TimeSpan.FromSeconds(1), _time.Elapsed);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, await early);
+    }
+
+    /// <summary>The follower copies one record every 600 ms, until it has as many as the second number says.</summary>
+    [Theory]
+    [InlineData(4, 4, 2400)]
+    [InlineData(4, 2, 2200)]
+    [InlineData(20, 20, 5000)]
+    public async Task Backlog_is_awaited_while_the_follower_makes_progress_but_for_five_seconds_at_most(int written, int copied, int askedAtMs)
+    {
+        for (int i = 0; i < written; i++)
+        {
+            Assert.Equal(ErrorCode.None, await ProduceAsync(_shared, AcksLeader));
+        }
+
+        _onHurry = () => Fetch(offset: Math.Min(copied, (long)_time.Elapsed.TotalMilliseconds / 600));
+        _left.SetResult();
+
+        await _time.RunAsync(StopAsync(), Check);
+
+        Assert.Equal(TimeSpan.FromMilliseconds(askedAtMs), _time.Elapsed);
     }
 
     [Fact]

@@ -11,8 +11,11 @@ namespace Barnabas.Broker.Membership;
 /// </summary>
 internal sealed partial class CleanHandover(PartitionTable partitions, WriteHold hold, NodeTasks tasks, ILogger logger)
 {
-    /// <summary>How long the writes wait for the followers, and then for a sign of the controller.</summary>
+    /// <summary>How long the writes wait for the next commit, and then for a sign of the controller.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long followers may work off a backlog. Docker kills a container 10 s after it has asked it to stop.</summary>
+    private static readonly TimeSpan MaxDrainTime = TimeSpan.FromSeconds(5);
 
     /// <summary>A controller responds only when it has elected all successors.</summary>
     private static readonly TimeSpan MaxElectionTime = TimeSpan.FromMicroseconds(100);
@@ -59,31 +62,39 @@ internal sealed partial class CleanHandover(PartitionTable partitions, WriteHold
     private async Task DrainAsync()
     {
         long began = tasks.Time.GetTimestamp();
-        bool HasTime() => tasks.Time.GetElapsedTime(began) < MaxWait;
+        long progressed = began;
+        bool HasTime() => tasks.Time.GetElapsedTime(progressed) < MaxWait && tasks.Time.GetElapsedTime(began) < MaxDrainTime;
         while (hold.HasSlowAppends && HasTime())
         {
             await tasks.DelayAsync(CheckInterval).ConfigureAwait(false);
         }
 
         // The ends are noted once, because the writes that are not held go on.
-        var tails = new Queue<(Partition Partition, long End)>(Remaining.Select(static one => (one, one.Log.LogEndOffset)));
-        while (tails.TryPeek(out var tail))
+        List<Tail> tails = [.. Remaining.Select(static partition => new Tail(partition, partition.Log.LogEndOffset))];
+        long backlog = Prune(tails);
+        while (tails.Count > 0 && HasTime())
         {
-            if (tail.Partition.HighWatermark >= tail.End || !tail.Partition.IsHandingOver)
+            await tasks.DelayAsync(CheckInterval).ConfigureAwait(false);
+            HurryFollowers();
+            long rest = Prune(tails);
+            if (rest < backlog)
             {
-                tails.Dequeue();
-            }
-            else if (HasTime())
-            {
-                await tasks.DelayAsync(CheckInterval).ConfigureAwait(false);
-                HurryFollowers();
-            }
-            else
-            {
-                LogUncommitted(tail.Partition.Id);
-                return;
+                backlog = rest;
+                progressed = tasks.Time.GetTimestamp();
             }
         }
+
+        if (tails.Count > 0)
+        {
+            LogUncommitted(tails[0].Partition.Id);
+        }
+    }
+
+    /// <summary>Removes the tails that need no more waiting, and returns how many records of the others are not committed.</summary>
+    private static long Prune(List<Tail> tails)
+    {
+        tails.RemoveAll(static tail => tail.Uncommitted <= 0 || !tail.Partition.IsHandingOver);
+        return tails.Sum(static tail => tail.Uncommitted);
     }
 
     /// <summary>Returns false if the controller has neither responded nor moved a partition for too long.</summary>
@@ -106,11 +117,18 @@ internal sealed partial class CleanHandover(PartitionTable partitions, WriteHold
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "The followers have not copied all records of {Partition} in time, so the handover may double records without idempotence")]
+        Message = "The followers have not copied all records of {Partition} in time, so the handover may lose records with acks=1, "
+            + "and double records without idempotence")]
     private partial void LogUncommitted(TopicPartition partition);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         Message = "No controller has moved this broker's partitions yet, so writes go on, and the handover may double records without idempotence")]
     private partial void LogControllerSilent();
+
+    /// <summary>Where a partition's log ended when the hold began.</summary>
+    private readonly record struct Tail(Partition Partition, long End)
+    {
+        public long Uncommitted => End - Partition.HighWatermark;
+    }
 }
