@@ -49,7 +49,7 @@ public sealed class CompanyProxy : IDisposable
 #pragma warning disable CA2255 // Every test project loads this assembly before its first test, for InvariantWatch.
     [ModuleInitializer]
 #pragma warning restore CA2255
-    internal static void ReplaceSystemProxy() => HttpClient.DefaultProxy = new ProxyOfTest();
+    internal static void ReplaceSystemProxy() => HttpClient.DefaultProxy = new SystemProxyOfTest(Current);
 
     private async Task ServeAsync()
     {
@@ -71,14 +71,5 @@ public sealed class CompanyProxy : IDisposable
 
         // Closing with unread bytes would reset the connection, and the response might be lost.
         await reader.ReadToEndAsync();
-    }
-
-    private sealed class ProxyOfTest : IWebProxy
-    {
-        public ICredentials? Credentials { get; set; }
-
-        public Uri? GetProxy(Uri destination) => Current.Value;
-
-        public bool IsBypassed(Uri host) => Current.Value is null;
     }
 }

@@ -5,8 +5,8 @@ namespace Barnabas.Proxies;
 
 /// <summary>
 /// The handler below every HTTP client of ours. Requests go through the system's proxy, except those to loopback: a
-/// proxy would take that address for its own machine. A proxy that the caller sets gets every request, because it may
-/// be a tunnel. Thread-safe.
+/// proxy would take that address for its own machine. A proxy that the caller sets, or that the program assigns to
+/// <see cref="HttpClient.DefaultProxy"/>, gets those requests too, because it may be a tunnel. Thread-safe.
 /// </summary>
 internal sealed partial class ProxyRule : HttpMessageHandler
 {
@@ -32,7 +32,7 @@ internal sealed partial class ProxyRule : HttpMessageHandler
     public static string AdviceFor(Uri? url)
     {
         IWebProxy system = HttpClient.DefaultProxy;
-        if (url is null || url.IsLoopback || system.IsBypassed(url) || system.GetProxy(url) is not { } proxy || proxy == url)
+        if (url is null || IsExempt(url) || system.IsBypassed(url) || system.GetProxy(url) is not { } proxy || proxy == url)
         {
             return "";
         }
@@ -79,6 +79,9 @@ internal sealed partial class ProxyRule : HttpMessageHandler
         base.Dispose(disposing);
     }
 
+    /// <summary>Only the namespace tells the proxies that .NET derives from the system's settings from a program's own.</summary>
+    private static bool IsExempt(Uri url) => url.IsLoopback && HttpClient.DefaultProxy.GetType().Namespace == "System.Net.Http";
+
     /// <summary>If a proxy refuses a tunnel, .NET quotes the proxy's URL with its password.</summary>
     private static HttpRequestException WithoutLogins(HttpRequestException failure) =>
         new(failure.HttpRequestError, WithoutLogins(failure.Message), failure.InnerException, failure.StatusCode);
@@ -87,5 +90,5 @@ internal sealed partial class ProxyRule : HttpMessageHandler
     private static partial Regex LoginInUrl();
 
     private HttpMessageInvoker HandlerFor(HttpRequestMessage request) =>
-        request.RequestUri is { IsLoopback: true } ? _toLoopback : _toOthers;
+        request.RequestUri is { } url && IsExempt(url) ? _toLoopback : _toOthers;
 }

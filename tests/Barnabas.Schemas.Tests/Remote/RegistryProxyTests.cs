@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Proxies;
 using Barnabas.Schemas.Remote;
 
 namespace Barnabas.Schemas.Tests.Remote;
@@ -34,6 +35,30 @@ public sealed class RegistryProxyTests
         await CallAsync($"http://127.0.0.1:{Ports.Next()},http://registry.invalid");
 
         Assert.Equal(["GET http://registry.invalid/subjects/orders-value/versions/1"], proxy.Requests);
+    }
+
+    [Fact(DisableParallelization = true)]
+    public async Task A_proxy_that_the_program_has_set_gets_the_calls_to_loopback_unless_it_bypasses_them()
+    {
+        using var tunnel = new CompanyProxy { Response = (200, Version) };
+        string url = $"http://localhost:{Ports.Next()}";
+        IWebProxy system = HttpClient.DefaultProxy;
+        var own = new WebProxy(system.GetProxy(new Uri(url)));
+        HttpClient.DefaultProxy = own;
+        try
+        {
+            await CallAsync(url);
+            tunnel.AssertIsNamedIn(ProxyRule.AdviceFor(new Uri(url)));
+            own.BypassProxyOnLocal = true;
+            var failure = await Assert.ThrowsAsync<RegistryException>(() => CallAsync(url));
+
+            Assert.DoesNotContain("proxy", failure.Message);
+            Assert.Equal([$"GET {url}/subjects/orders-value/versions/1"], tunnel.Requests);
+        }
+        finally
+        {
+            HttpClient.DefaultProxy = system;
+        }
     }
 
     [Theory]
