@@ -50,7 +50,7 @@ internal sealed partial class ProxyRule : HttpMessageHandler
         {
             return HandlerFor(request).Send(request, cancellationToken);
         }
-        catch (HttpRequestException failure) when (LoginInUrl().IsMatch(failure.Message))
+        catch (HttpRequestException failure) when (failure.Message.Contains('@'))
         {
             throw WithoutLogins(failure);
         }
@@ -62,7 +62,7 @@ internal sealed partial class ProxyRule : HttpMessageHandler
         {
             return await HandlerFor(request).SendAsync(request, cancellationToken).ConfigureAwait(false);
         }
-        catch (HttpRequestException failure) when (LoginInUrl().IsMatch(failure.Message))
+        catch (HttpRequestException failure) when (failure.Message.Contains('@'))
         {
             throw WithoutLogins(failure);
         }
