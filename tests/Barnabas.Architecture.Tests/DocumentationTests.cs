@@ -16,10 +16,7 @@ public sealed partial class DocumentationTests
         {
             string path = Path.Combine(Repository.Root, command);
             Assert.True(File.Exists(path), $"{page} names {command}, which does not exist");
-            if (!OperatingSystem.IsWindows())
-            {
-                Assert.True((File.GetUnixFileMode(path) & UnixFileMode.UserExecute) != 0, $"{command} is not executable");
-            }
+            Repository.AssertExecutable(path);
         });
     }
 

@@ -10,6 +10,15 @@ public static class Repository
 
     public static string Read(string path) => File.ReadAllText(Path.Combine(Root, path));
 
+    /// <summary>Checks only a clone on Unix, because Windows has no run bits, and a ZIP download may have lost them.</summary>
+    public static void AssertExecutable(string path)
+    {
+        if (!OperatingSystem.IsWindows() && Path.Exists(Path.Combine(Root, ".git")))
+        {
+            Assert.True(File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute), $"{path} is not executable");
+        }
+    }
+
     private static string FindRoot()
     {
         DirectoryInfo directory = new(AppContext.BaseDirectory);

@@ -39,7 +39,7 @@ public sealed class CatalogTests
     {
         string script = Path.Combine(Repository.Root, "bin", $"kafka-{name}.sh");
         Assert.EndsWith($"\n. \"${{self%/*}}/barnabas\" {name} \"$@\"\n", File.ReadAllText(script));
-        Assert.True(OperatingSystem.IsWindows() || (File.GetUnixFileMode(script) & UnixFileMode.UserExecute) != 0, $"{script} is not executable");
+        Repository.AssertExecutable(script);
         Assert.EndsWith($"\r\n@\"%~dp0barnabas.bat\" {name} %*\r\n", File.ReadAllText(Path.Combine(Repository.Root, "bin", "windows", $"kafka-{name}.bat")).ReplaceLineEndings("\r\n"));
     }
 }

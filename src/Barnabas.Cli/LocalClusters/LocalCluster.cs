@@ -55,7 +55,7 @@ internal sealed record LocalCluster(string DirectoryPath, IReadOnlyList<LocalNod
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ToolException($"{directory} cannot be written: {e.Message}", e);
+            throw new ToolException($"{directory} cannot be written: {e.Message} Choose another directory with --directory.", e);
         }
 
         return Find(directory)!;

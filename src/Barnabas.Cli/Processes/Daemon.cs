@@ -79,7 +79,8 @@ internal sealed class Daemon : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or Win32Exception)
         {
-            throw new ToolException($"Cannot start a process in the background with the log {log}: {e.Message}", e);
+            string remedy = e is UnauthorizedAccessException ? " To log elsewhere, set LOG_DIR." : "";
+            throw new ToolException($"Cannot start a process in the background with the log {log}: {e.Message}{remedy}", e);
         }
     }
 

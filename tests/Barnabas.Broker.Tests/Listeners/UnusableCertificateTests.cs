@@ -167,6 +167,7 @@ public sealed class UnusableCertificateTests : IDisposable
     public void Only_the_certificate_decides_whatever_the_listener_restricts(string key, string value)
     {
         Assert.SkipWhen(key == "ssl.cipher.suites" && OperatingSystem.IsWindows(), "Windows chooses the suites.");
+        Tls13.Require(when: value is "TLSv1.3" or "TLS_CHACHA20_POLY1305_SHA256");
         _properties[key] = value;
         Start();
         Assert.Empty(_log.Texts);

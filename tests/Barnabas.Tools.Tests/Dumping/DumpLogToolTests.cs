@@ -11,7 +11,7 @@ public sealed class DumpLogToolTests : IDisposable
     private const string First = "00000000000000000000";
     private const string Second = "00000000000000000008";
 
-    private static readonly string Segments = Path.Combine(AppContext.BaseDirectory, "Segments");
+    private static readonly string Segments = SampleSegments.Folder;
 
     private readonly string _directory = Directory.CreateTempSubdirectory("barnabas-dump-").FullName;
 

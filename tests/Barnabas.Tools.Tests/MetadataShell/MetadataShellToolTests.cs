@@ -11,7 +11,7 @@ public sealed class MetadataShellToolTests(ToolsCluster cluster) : IDisposable
     private const string Tool = "metadata-shell";
     private const string FirstSegment = "00000000000000000000.log";
 
-    private static readonly string Files = Path.Combine(AppContext.BaseDirectory, "Segments", "__cluster_metadata-0");
+    private static readonly string Files = Path.Combine(SampleSegments.Folder, "__cluster_metadata-0");
     private static readonly string Everything = Path.Combine(Files, "everything.checkpoint");
 
     private readonly string _directory = Directory.CreateTempSubdirectory("barnabas-shell-").FullName;

@@ -64,7 +64,10 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or RaftStorageException or UnauthorizedAccessException)
         {
-            throw new BrokerStartException($"The log directories cannot be used: {failure.Message}", failure);
+            string remedy = failure is UnauthorizedAccessException
+                ? " Change its permissions, or choose a directory that this user may write in log.dirs."
+                : "";
+            throw new BrokerStartException($"The log directories cannot be used: {failure.Message}{remedy}", failure);
         }
     }
 
