@@ -20,16 +20,16 @@ public sealed class LaptopTests
     public async Task Warnings_fail_only_a_build_that_checks_our_work()
     {
         using var laptop = new Laptop();
-        const string Build = "dotnet build Laptop.slnx --no-incremental";
+        const string Build = "dotnet build Laptop.slnx";
 
         CommandResult ofUser = await laptop.RunAsync(Build);
-        CommandResult strict = await laptop.RunAsync($"BARNABAS_STRICT=1 {Build}");
-        CommandResult analyzing = await laptop.RunAsync($"{Build} -p:Analyze=true -p:NuGetAudit=false");
+        CommandResult withoutAudit = await laptop.RunAsync($"BARNABAS_STRICT=1 {Build} -p:NuGetAudit=false");
+        CommandResult analyzing = await laptop.RunAsync($"{Build} -p:Analyze=true");
 
         Assert.True(ofUser.ExitCode == 0, ofUser.Output);
         Assert.Contains("warning NU1900", ofUser.Output);
         Assert.Contains("warning CS1030", ofUser.Output);
-        Assert.Contains("error NU1900", strict.Output);
-        Assert.Contains("error CS1030", analyzing.Output);
+        Assert.Contains("error CS1030", withoutAudit.Output);
+        Assert.Contains("error NU1900", analyzing.Output);
     }
 }
