@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Builds and tests Barnabas. The last line is "N passed, N failed", and ", N skipped" if any were.
 #
-# Usage: ./test.sh [--sdk | --all | --storm | --storm=NAME,...] [--install] [part of a test project's name]...
+# Usage: ./test.sh [--sdk | --all | --storm | --storm=NAME,...] [--install] [part of a test project's name | CLASS | CLASS.METHOD]...
 #
-#   (no flag)     the cheap tests of the broker, the client, the tools and the layers below them; with names, all tests of those projects
-#   --sdk         all tests that need only the .NET SDK
+#   (no flag)     the cheap tests of the broker, the client, the tools and the layers below them; with names, all tests of those projects, classes and methods
+#   --sdk         all tests that need only the .NET SDK. Like the flags below, it checks nullability and XML comments, and fails on a warning
 #   --all         also analyzers and formatting, other clients, Apache Kafka, the browser, packages, and processes that are killed
 #   --storm       like --all, with the long runs: more seeds, more kills, every mix with Apache Kafka's nodes, Kubernetes, the image
 #   --storm=NAME  one part of the storm, without analyzers and formatting. One more line follows, which says what was skipped and why.
@@ -13,7 +13,7 @@
 #
 # With BARNABAS_PORTABLE=1, Linux imitates macOS: the product does without Linux's system calls and libraries, and TLS ends at 1.2.
 #
-# Examples: ./test.sh Storage Broker      ./test.sh --all Interop      ./test.sh --storm=simulations,storage
+# Examples: ./test.sh Storage Broker      ./test.sh ConfigTableTests      ./test.sh --all Interop      ./test.sh --storm=simulations,storage
 
 # Not "set -u": the bash of macOS takes an empty array for an unset one.
 set -o pipefail
@@ -34,10 +34,10 @@ refuse() {
     exit 2
 }
 
-tier=quick only_cheap=1 install= parts=() names=()
+tier=quick only_cheap=1 is_strict= install= parts=() names=()
 for argument; do
     case $argument in
-        --sdk) only_cheap= ;;
+        --sdk) only_cheap= is_strict=1 ;;
         --all) [ $tier = storm ] || tier=all ;;
         --storm) tier=storm ;;
         --storm=*)
@@ -114,12 +114,14 @@ rm -f "$results"/*.{log,xml}
 select_projects
 
 if [ $tier != quick ]; then
-    # Every build of this run treats warnings as errors, also those that tests start.
-    export BARNABAS_ALL=1 BARNABAS_STRICT=1
+    export BARNABAS_ALL=1
+    is_strict=1
     provide_system_packages
     provide_conda_packages
     provide_npm_packages
 fi
+# Exported, so that it also holds for the builds that tests start.
+if [ -n "$is_strict" ]; then export BARNABAS_STRICT=1; fi
 if [ $tier = storm ]; then export BARNABAS_STORM=1; fi
 if [ "$BARNABAS_PORTABLE" = 1 ]; then export OPENSSL_CONF=$PWD/tests/runner/without-tls-1.3.cnf; fi
 
@@ -132,4 +134,5 @@ fi
 if [ $tier != quick ]; then check_sources; fi
 run_tests
 if [ -n "$only_cheap" ]; then show_left_out; fi
+if [ -z "$is_strict" ]; then printf '\nThis build did not check nullability, XML comments or warnings. ./test.sh --sdk checks them.\n'; fi
 finish

@@ -77,6 +77,8 @@ internal sealed class ScriptedRepository : IDisposable
             """);
     }
 
+    public void Source(string project, string text) => File.WriteAllText(Path.Combine(_root, "tests", project, "Source.cs"), text);
+
     /// <summary>The arguments of each run of a project, beside those that all runs have.</summary>
     public IReadOnlyList<string> RunsOf(string name) => Path.Combine(_root, "tests", name, "runs") is var runs && File.Exists(runs) ? File.ReadAllLines(runs) : [];
 

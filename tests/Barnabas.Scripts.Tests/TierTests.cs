@@ -30,7 +30,7 @@ public sealed class TierTests : IDisposable
 
     [Theory]
     [InlineData("", "all= storm= strict=")]
-    [InlineData("--sdk", "all= storm= strict=")]
+    [InlineData("--sdk", "all= storm= strict=1")]
     [InlineData("--all", "all=1 storm= strict=1")]
     [InlineData("--storm --all", "all=1 storm=1 strict=1")]
     public void The_tests_learn_their_tier(string arguments, string switches)
@@ -55,6 +55,38 @@ public sealed class TierTests : IDisposable
         Assert.Equal([filter], _repository.RunsOf("Storage.Tests"));
         Assert.Equal(arguments == "", result.Output.Contains("these projects:\n    Console\n./test.sh --sdk runs them"));
         Assert.Contains("3.0 s  Storage.Tests.T.Reads\n", result.Output);
+    }
+
+    [Theory]
+    [InlineData("LogTests", "-method *.LogTests.*", null)]
+    [InlineData("LogTests.Reads LogTests.Writes", "-method *.LogTests.Reads -method *.LogTests.Writes", null)]
+    [InlineData("LogTests Tools", "-method *.LogTests.*", "")]
+    [InlineData("LogTests Storage", "", null)]
+    public void A_class_or_a_method_runs_alone(string arguments, string ofStorage, string? ofTools)
+    {
+        _repository.Source("Storage.Tests", "public sealed class LogTests;");
+        _repository.Source("Tools.Tests", "public sealed class LogTestsHelper;");
+
+        Assert.Equal(0, _repository.Test(arguments).ExitCode);
+
+        Assert.Equal([ofStorage], _repository.RunsOf("Storage.Tests"));
+        Assert.Equal(ofTools, _repository.RunsOf("Tools.Tests").SingleOrDefault());
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("Storage", false)]
+    [InlineData("--sdk", true)]
+    [InlineData("--sdk Storage", true)]
+    [InlineData("--all", true)]
+    public void A_run_checks_nullability_and_comments_or_says_that_it_did_not(string arguments, bool isChecked)
+    {
+        ScriptResult result = _repository.Test(arguments);
+
+        string build = Assert.Single(_repository.Commands, static command => command.StartsWith("dotnet build", StringComparison.Ordinal));
+        Assert.Equal(!isChecked, build.Contains("run-nullable-analysis=never"));
+        Assert.Equal(!isChecked, build.Contains("GenerateDocumentationFile=false"));
+        Assert.Equal(!isChecked, result.Output.Contains("did not check nullability"));
     }
 
     [Fact]

@@ -31,8 +31,9 @@ build() {
     if [[ ${#names[@]} -gt 0 || -n $only_cheap ]] || has_parts; then target=$(selected_solution) flags+=(-p:ShouldUnsetParentConfigurationAndPlatform=false); fi
     if [ $tier = quick ]; then
         # The higher tiers check what these flags skip. With the commit in its version, every project would be compiled again after every commit.
-        flags+=(-p:GenerateDocumentationFile=false -p:EnableNETAnalyzers=false -p:EnforceCodeStyleInBuild=false -p:Features=run-nullable-analysis=never)
+        flags+=(-p:EnableNETAnalyzers=false -p:EnforceCodeStyleInBuild=false)
         flags+=(-p:EnableSourceControlManagerQueries=false -p:EnableSourceLink=false -p:EmbedUntrackedSources=false)
+        if [ -z "$is_strict" ]; then flags+=(-p:GenerateDocumentationFile=false -p:Features=run-nullable-analysis=never); fi
     elif ! has_parts; then
         flags+=(-p:Analyze=true)
     fi

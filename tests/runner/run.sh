@@ -64,9 +64,7 @@ work() {
     for project; do
         (set -o noclobber; : >"$results/$project.log") 2>/dev/null || continue
         filter=(${only_cheap:+-trait- cost=slow})
-        if has_parts; then
-            while read -r word; do filter+=("$word"); done < <(part_filter "${parts[0]}" "$project")
-        fi
+        while read -r word; do filter+=("$word"); done < <(if has_parts; then part_filter "${parts[0]}" "$project"; else named_filter "$project"; fi)
         run_project "$project" "$results/$project.log" "$limit" "${filter[@]}"
         echo "$project"
         # Interop fills the cores. Later projects leave gaps, which a further worker fills with the light ones.

@@ -63,7 +63,8 @@ public sealed class ConfigTableTests
         }
 
         // Keys of our own say so by their prefix, and are not described unless set.
-        differences.AddRange(table.Definitions.Where(key => IsOurs(key) && !key.IsInternal).Select(key => $"{key.Name} is not internal"));
+        differences.AddRange(table.Definitions.Where(key => IsOurs(key) && !key.IsInternal).Select(key =>
+            $"{key.Name} is ours, so declare it with .Internal(). Otherwise DescribeConfigs lists a key that Apache Kafka lacks"));
         differences.AddRange(table.Definitions.Where(key => !IsOurs(key) && !newest.ContainsKey(key.Name) && !older.ContainsKey(key.Name) && !OnlyDynamic.Concat(OfAuthorizer).Contains(key.Name)).Select(key => $"{key.Name} is not Kafka's"));
         Assert.Empty(differences);
 

@@ -32,7 +32,7 @@ public sealed class CompatibilityPageTests
         }
         else
         {
-            Assert.True(wanted == page, $"docs/reference/{section}.md differs from the tables; write it anew with: BARNABAS_UPDATE=1 ./test.sh Broker");
+            Assert.True(wanted == page, $"docs/reference/{section}.md differs from the tables; write it anew with: BARNABAS_UPDATE=1 ./test.sh {nameof(CompatibilityPageTests)}");
         }
     }
 

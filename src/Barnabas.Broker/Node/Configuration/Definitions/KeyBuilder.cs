@@ -46,6 +46,7 @@ internal readonly struct KeyBuilder(ConfigDefinition definition, List<ConfigDefi
 
     public KeyBuilder Required() => With(definition with { IsRequired = true });
 
+    /// <summary>DescribeConfigs lists the key only where it is set. Every key of our own needs this.</summary>
     public KeyBuilder Internal() => With(definition with { IsInternal = true });
 
     public KeyBuilder ActedOn() => With(definition with { Status = ConfigStatus.ActedOn });
