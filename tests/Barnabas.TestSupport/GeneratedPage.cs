@@ -33,9 +33,9 @@ public sealed class GeneratedPage(string path)
     }
 
     /// <summary>Fails if the file differs from <see cref="Text"/>. With BARNABAS_UPDATE=1, rewrites the file instead.</summary>
-    /// <param name="project">The argument with which <c>test.sh</c> runs the calling test.</param>
+    /// <param name="tests">The argument with which <c>test.sh</c> runs the calling test.</param>
     /// <exception cref="InvalidDataException">The file is out of date.</exception>
-    public void Check(string project)
+    public void Check(string tests)
     {
         if (Text == _written)
         {
@@ -50,6 +50,6 @@ public sealed class GeneratedPage(string path)
 
         string? missing = Text.Split('\n').Except(_written.Split('\n')).FirstOrDefault();
         throw new InvalidDataException(
-            $"{path} differs from the code. Rewrite it with: BARNABAS_UPDATE=1 ./test.sh {project}\n{missing}");
+            $"{path} differs from the code. Rewrite it with: BARNABAS_UPDATE=1 ./test.sh {tests}\n{missing}");
     }
 }

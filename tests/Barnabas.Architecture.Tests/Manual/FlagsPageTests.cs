@@ -18,7 +18,7 @@ public sealed class FlagsPageTests
         var page = new GeneratedPage("docs/reference/flags.md");
         page.Replace("index", [string.Join(" · ", commands.Select(static command => $"[{command.Name}](#barnabas-{command.Name})"))]);
         page.Replace("commands", commands.SelectMany(static command => Describe(command, "barnabas", "##")));
-        page.Check("Architecture");
+        page.Check(nameof(FlagsPageTests));
     }
 
     private static IEnumerable<string> Describe(Command command, string parent, string heading)

@@ -29,7 +29,7 @@ public sealed partial class LimitsPageTests
             bool isSize = figure.Groups["text"].Value.EndsWith("iB", StringComparison.Ordinal);
             return $"<span title=\"{source}\">{Format(ValueOf(source), isSize)}</span>";
         });
-        page.Check("Architecture");
+        page.Check(nameof(LimitsPageTests));
     }
 
     private static object ValueOf(string source)

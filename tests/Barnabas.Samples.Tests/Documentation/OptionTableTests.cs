@@ -22,7 +22,7 @@ public sealed class OptionTableTests
         page.Replace("admin", admin.Where(IsOwn));
         page.Replace("security", [OptionTableMarkdown.RenderSecurity()]);
         page.Replace("refused", [OptionTableMarkdown.RenderRefused()]);
-        page.Check("Samples");
+        page.Check(nameof(OptionTableTests));
 
         bool IsOwn(string line) => !line.StartsWith("| `", StringComparison.Ordinal) || !shared.Contains(line);
     }

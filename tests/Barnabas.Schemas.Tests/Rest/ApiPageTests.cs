@@ -30,7 +30,7 @@ public sealed partial class ApiPageTests
             select $"| {(int)code} | {page.WrittenCell($"{(int)code}", 1)} |";
         page.Replace("errors", ["| code | meaning |", "|---|---|", .. errors]);
 
-        page.Check("Schemas");
+        page.Check(nameof(ApiPageTests));
         Assert.DoesNotContain("|  |", page.Text);
     }
 

@@ -252,7 +252,7 @@ public sealed partial class MetricsTests
         using var listener = new MeterListener { InstrumentPublished = (instrument, _) => instruments.Add(instrument) };
         listener.Start();
         Instrument[] ours = [.. instruments.Where(instrument => cluster.Broker.Monitor.Exports(instrument))];
-        MetricsPage.Of(ours).Check("Tools");
+        MetricsPage.Of(ours).Check(nameof(MetricsTests));
         HashSet<string> exported = [.. ours.Select(ExportedMetrics.PrometheusNameOf)];
         Assert.Equal(exported.Order(), NamesIn(MetricsPage.Path).Order());
         Assert.NotEmpty(NamesIn("config/grafana-dashboard.json"));
