@@ -23,12 +23,17 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
     private static readonly TimeSpan DefaultBound = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Looking at the brokers' metadata sends no request, and every start of a cluster waits for it.</summary>
+    private static readonly TimeSpan MetadataPeriod = TimeSpan.FromMilliseconds(1);
+
     /// <param name="look">Returns the current state, and whether it is the expected one.</param>
     /// <param name="show">Describes a state.</param>
     /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
     /// <param name="what">Describes the expected state.</param>
+    /// <param name="period">The time between two checks; null for the usual one.</param>
     /// <exception cref="TimeoutException">The state was not reached. The message contains the last one seen.</exception>
-    public async Task<T> UntilAsync<T>(Func<CancellationToken, Task<(bool IsThere, T Seen)>> look, Func<T, string> show, TimeSpan? bound, string what)
+    public async Task<T> UntilAsync<T>(
+        Func<CancellationToken, Task<(bool IsThere, T Seen)>> look, Func<T, string> show, TimeSpan? bound, string what, TimeSpan? period = null)
     {
         TimeSpan timeout = bound ?? DefaultBound;
         using var end = new CancellationTokenSource(DefaultBound, TimeProvider.System);
@@ -51,7 +56,7 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
                     end.CancelAfter(timeout);
                 }
 
-                await Task.WhenAny(next, Task.Delay(Period, TimeProvider.System, end.Token)).ConfigureAwait(false);
+                await Task.WhenAny(next, Task.Delay(period ?? Period, TimeProvider.System, end.Token)).ConfigureAwait(false);
                 end.Token.ThrowIfCancellationRequested();
             }
         }
@@ -174,16 +179,20 @@ internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress pro
         bool Knows(MetadataImage image) =>
             image.Configurations.Of(new(Metadata.Images.ConfigResourceType.Group, group)) is var known
             && configuration.All(pair => known.GetValueOrDefault(pair.Key) == pair.Value);
-        await UntilAsync(
-            _ =>
-            {
-                int[] behind = [.. views().Where(view => !Knows(view.Value)).Select(static view => view.Key)];
-                return Task.FromResult((behind.Length == 0, behind));
-            },
-            static behind => $"brokers {string.Join(", ", behind)} do not",
-            bound: null,
-            $"all brokers know the settings of group {group}").ConfigureAwait(false);
+        await AllKnowAsync($"the settings of group {group}", Knows, views).ConfigureAwait(false);
     }
+
+    /// <summary>Waits until the metadata of every running broker has something.</summary>
+    public Task AllKnowAsync(string what, Func<MetadataImage, bool> knows, Func<IReadOnlyDictionary<int, MetadataImage>> views) => UntilAsync(
+        _ =>
+        {
+            int[] behind = [.. views().Where(view => !knows(view.Value)).Select(static view => view.Key)];
+            return Task.FromResult((behind.Length == 0, behind));
+        },
+        static behind => $"brokers {string.Join(", ", behind)} do not",
+        bound: null,
+        $"all brokers know {what}",
+        MetadataPeriod);
 
     /// <summary>A test may let one instance fail, and wait for another instance to take over.</summary>
     private static void ThrowIfFailed(IEnumerable<LocalWorker.Reader> readers)

@@ -125,7 +125,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     public static Task<KafkaCluster> StartSecureAsync(params TestUser[] users) =>
         StartAsync(new KafkaClusterOptions { SecurityProtocol = SecurityProtocol.SaslSsl, Users = users });
 
-    /// <summary>Starts a cluster. Clients can connect once this completes.</summary>
+    /// <summary>Starts a cluster. Once this completes, clients can connect, and every broker knows all the others.</summary>
     /// <exception cref="ConfigurationException">The configuration is invalid. The message names the key.</exception>
     /// <exception cref="BrokerStartException">The broker cannot start with this configuration.</exception>
     public static async Task<KafkaCluster> StartAsync(KafkaClusterOptions? options, CancellationToken cancellation = default)
@@ -136,9 +136,11 @@ public sealed class KafkaCluster : IAsyncDisposable
         try
         {
             await cluster.StartAgainAsync(cancellation).ConfigureAwait(false);
+            var clock = new FrozenClockDriver(options.Time, cluster.Time);
+            await clock.PassAsync(cluster._watch.AllKnowAsync("each other", cluster.HasAllBrokers, cluster.Views)).ConfigureAwait(false);
             if (cluster._security is { } security)
             {
-                await new FrozenClockDriver(options.Time, cluster.Time).PassAsync(security.InstallAsync(cluster, cancellation)).ConfigureAwait(false);
+                await clock.PassAsync(security.InstallAsync(cluster, cancellation)).ConfigureAwait(false);
             }
 
             return cluster;
@@ -363,6 +365,8 @@ public sealed class KafkaCluster : IAsyncDisposable
         options = _security is not null && options.SecurityProtocol == SecurityProtocol.Plaintext ? _security.As(TestUser.Admin, options) : options;
         return options with { BootstrapServers = BootstrapServers, Dialer = _dialer, Time = Time, Logging = _options.Logging };
     }
+
+    private bool HasAllBrokers(MetadataImage image) => Nodes.Count == 1 || Nodes.All(node => image.Cluster.Broker(node.Id) is { Fenced: false });
 
     private Dictionary<int, MetadataImage> Views()
     {
