@@ -15,7 +15,8 @@
 # BACKLOG      MB that the node has to catch up with (300), at LINK MB/s (50)
 # WARM_UP      seconds of load before the trouble (3); JVM_WARM_UP is that for a new cluster of Apache Kafka (10)
 # LIMIT        the most seconds for the replicas to return after the trouble, and then for the clients' last waits (30)
-# RATE         records a second of each plain producer (15); BUSY_RATE is that of the one without idempotence (600)
+# RATE         records a second of each plain producer (15); BUSY_RATE is that of the one without idempotence (600),
+#              and RESTART_RATE replaces that in a restart (8000)
 # SICK         "controller" to trouble the active controller instead of another node
 # LIBRDKAFKA   settings of its clients, as "key=value key=value"
 # CELLS        the file to which each cell is appended as a line of JSON; a later cell replaces an earlier one

@@ -54,12 +54,12 @@ def topics(prefix: str) -> dict[str, list[list[int]]]:
 
 
 class Load:
-    def __init__(self, command: list[str], prefix: str, cluster: Cluster, node: int, logs: Path) -> None:
+    def __init__(self, command: list[str], prefix: str, cluster: Cluster, node: int, logs: Path, busy_rate: int) -> None:
         self._prefix = prefix
         self._transactional_ids = cluster.spread_ids(wire.TRANSACTION, prefix)
         self._command = [
             *command, "--bootstrap-server", SERVERS, "--prefix", prefix, "--rack", rack(node), "--rate", str(settings.RATE),
-            "--busy-rate", str(settings.BUSY_RATE),
+            "--busy-rate", str(busy_rate),
             "--groups", *cluster.spread_ids(wire.GROUP, prefix), "--transactional-ids", *self._transactional_ids]
         self._output = logs / f"{prefix}.events"
         self._errors = logs / f"{prefix}.log"

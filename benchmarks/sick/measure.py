@@ -27,7 +27,8 @@ def measure(cluster: Cluster, trouble: str, libraries: dict[str, list[str]], log
     controller = cluster.active_controller()
     others = [node for node in NODES if node != controller]
     node = controller if settings.IS_CONTROLLER_SICK else others[0]
-    loads = {name: Load(command, f"{trouble}-{name}", cluster, node, logs) for name, command in libraries.items()}
+    busy_rate = settings.RESTART_RATE if trouble == "restart" else settings.BUSY_RATE
+    loads = {name: Load(command, f"{trouble}-{name}", cluster, node, logs, busy_rate) for name, command in libraries.items()}
     with contextlib.ExitStack() as stack:
         strike = stack.enter_context(TROUBLES[trouble](cluster, node))
         for load in loads.values():
