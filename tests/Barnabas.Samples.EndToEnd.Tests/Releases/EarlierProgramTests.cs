@@ -98,8 +98,9 @@ public sealed partial class EarlierProgramTests
             string source = await release.ReadAsync(path);
             byte[] program = Compile(assemblies, $"Sample.{name}", (path, source));
             await kafka.CreateTopicAsync(name, 3);
-            if (name != "WorkQueue")
+            if (name is not ("WorkQueue" or "PriceTable"))
             {
+                // PriceTable reads all of its topic as numbers.
                 // WorkQueue counts its own jobs, and a further one would still be in work when it closes its consumer.
                 await producer.SendAsync(new(name, 0, null, "alice", "a book"));
             }
