@@ -40,6 +40,7 @@ internal sealed class Laptop : IDisposable
             RedirectStandardError = true,
         };
         start.Environment.Remove("BARNABAS_STRICT");
+        start.Environment.Remove("CI");
         start.Environment["PATH"] = $"{_home.Combine("wrapper")}:{start.Environment["PATH"]}";
         start.Environment["DOTNET_ROOT"] = _home.Combine("uninstalled");
         start.Environment["HTTP_PROXY"] = _unreachable;

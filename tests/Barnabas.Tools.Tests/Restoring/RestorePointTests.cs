@@ -75,7 +75,7 @@ public sealed class RestorePointTests
         await site.NextPointAsync(count: 6);
 
         string[] flags = ["--config", site.WriteConfiguration(1), .. OurTool.Words($"--topic orders {cluster}")];
-        Assert.Contains("add --yes", (await OurTool.RunAsync("restore", flags)).Failed().Error);
+        Assert.Contains("a restore never overwrites a topic", (await OurTool.RunAsync("restore", flags)).Failed().Error);
         Assert.Contains("░", (await OurTool.RunAsync("restore", [.. flags, "--as", "old"], isTerminal: true)).Succeeded().Out);
         var records = await site.ReadAsync(new TopicPartition("old", 0), static record => record);
         Assert.Equal(["a1", "committed", "erase-me"], records.Select(static record => record.Key));

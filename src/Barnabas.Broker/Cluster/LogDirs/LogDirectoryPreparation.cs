@@ -64,7 +64,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or RaftStorageException or UnauthorizedAccessException)
         {
-            string remedy = failure is UnauthorizedAccessException
+            string remedy = failure is UnauthorizedAccessException or { InnerException: UnauthorizedAccessException }
                 ? " Change its permissions, or choose a directory that this user may write in log.dirs."
                 : "";
             throw new BrokerStartException($"The log directories cannot be used: {failure.Message}{remedy}", failure);
