@@ -15,15 +15,23 @@ public sealed class OtherMachineTests
     [Theory]
     [InlineData("tr-TR")]
     [InlineData("sv-SE")]
-    public Task Tests_of_the_client_pass_in_a_culture(string culture) =>
-        AssertPassAsync("Barnabas.Client.Tests", ["DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=0", $"LC_ALL={culture}"], ["-culture", culture]);
+    public Task Tests_of_the_client_pass_in_a_culture(string culture)
+    {
+        // Settings and serializers read and write text. Only the storm also repeats the tests of timeouts and retries.
+        string[] filter = Storm.IsOn ? [] : ["-method", "*.Tests.Configuration.*", "-method", "*.Tests.Serialization.*"];
+        string[] variables = ["DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=0", $"LC_ALL={culture}"];
+        return AssertPassAsync("Barnabas.Client.Tests", variables, ["-culture", culture, .. filter]);
+    }
 
     private static async Task AssertPassAsync(string project, string[] variables, string[] arguments)
     {
         string tests = Path.Combine(Repository.Root, "artifacts", "bin", project, new DirectoryInfo(AppContext.BaseDirectory).Name, project);
-        string[] command = ["--unset=BARNABAS_ALL", "--unset=BARNABAS_STORM", .. variables, tests, "-noColor", "-noLogo", "-trait-", "cost=slow", .. arguments];
 
-        ToolResult result = await Tool.RunAsync("env", command, bound: Platform.Bound * 2);
+        // With -longRunning, the output names a test that hangs.
+        string[] flags = ["-noColor", "-noLogo", "-longRunning", "120", "-trait-", "cost=slow"];
+        string[] command = ["--unset=BARNABAS_ALL", "--unset=BARNABAS_STORM", .. variables, tests, .. flags, .. arguments];
+
+        ToolResult result = await Tool.RunAsync("env", command, bound: Platform.Bound);
 
         Assert.Matches(@"Total: [1-9]\d*, Errors: 0, Failed: 0,", result.Succeeded().Out);
     }
