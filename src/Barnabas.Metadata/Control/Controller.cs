@@ -35,30 +35,33 @@ public sealed class Controller
     private readonly AclControl _acls;
     private readonly ClockEpochs _epochs = new();
     private readonly MetadataReplay _replay = new();
+    private readonly PartitionIndex _index = new();
     private long? _tokensCheckedMs;
 
     public Controller(ControllerOptions options, IConfigValidator validator, Random random)
     {
         var assignment = new ReplicaAssignment(options.MaxReplicationFactor, random);
-        var survey = new LogSurvey();
+        var waiting = new WaitingPartitions(_index);
+        var survey = new LogSurvey(waiting);
+        var electionLog = new ElectionLog(options);
         _sessions = new BrokerSessions(options.BrokerSessionTimeoutMs);
         var sick = new SickBrokers(_sessions);
-        var rules = new PartitionRules(options, survey, _epochs) { IsSick = sick.IsSick };
-        var leadership = new PartitionLeadership(options, rules);
+        var rules = new PartitionRules(options, survey, _epochs, electionLog) { IsSick = sick.IsSick };
+        var leadership = new PartitionLeadership(options, rules, _index);
         _configs = new ConfigControl(validator);
         _topics = new TopicControl(options, _configs, validator, assignment, random);
         _deletion = new TopicDeletion(options);
         _partitions = new PartitionControl(assignment, _epochs);
         _isrs = new IsrControl(rules);
-        _elections = new ElectionControl(options, rules);
+        _elections = new ElectionControl(options, rules, _index);
         _reassignments = new ReassignmentControl(rules, assignment);
         _directories = new DirectoryControl(rules, leadership);
         _features = new FeatureControl(options);
         _cluster = new ClusterControl(options, _sessions, leadership, _epochs);
         _heartbeats = new HeartbeatControl(options, _sessions, leadership);
         _acls = new AclControl(random);
-        Recovery = new RecoveryControl(options, rules, survey);
-        Sickness = new SicknessControl(options, sick, rules, _elections);
+        Recovery = new RecoveryControl(options, rules, survey, _index, waiting, electionLog);
+        Sickness = new SicknessControl(options, sick, rules, _elections, _index);
         Repairs = new LeaderRepair(rules);
         Migration = new MigrationControl(options, Repairs);
         Options = options;
@@ -80,8 +83,16 @@ public sealed class Controller
     /// <summary>
     /// Applies a batch of records that was appended or read from the log. Returns the change to publish, see <see cref="MetadataReplay.Replay"/>.
     /// </summary>
-    public MetadataChange? Replay(IReadOnlyList<VersionedRecord> records, long baseOffset, int epoch, long timestamp) =>
-        _replay.Replay(records, baseOffset, epoch, timestamp);
+    public MetadataChange? Replay(IReadOnlyList<VersionedRecord> records, long baseOffset, int epoch, long timestamp)
+    {
+        MetadataChange? change = _replay.Replay(records, baseOffset, epoch, timestamp);
+        if (change is { } replayed)
+        {
+            _index.OnReplayed(replayed);
+        }
+
+        return change;
+    }
 
     /// <summary>Replaces the state: with an earlier one if replayed records could not be committed, or with a snapshot's.</summary>
     public void Reset(MetadataImage image)

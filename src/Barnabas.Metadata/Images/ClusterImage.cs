@@ -16,7 +16,7 @@ public sealed record ClusterImage(
     /// <summary>In ZooKeeper mode the broker that is the controller, or -1 if none is; otherwise null.</summary>
     internal int? ControllingBroker { get; init; }
 
-    public BrokerRegistration? Broker(int id) => Brokers.GetValueOrDefault(id);
+    public BrokerRegistration? Broker(int id) => Brokers.TryGetValue(id, out BrokerRegistration? broker) ? broker : null;
 
     /// <summary>Whether the broker may lead partitions: it is registered, unfenced and not shutting down.</summary>
     public bool IsActive(int brokerId) => Brokers.TryGetValue(brokerId, out var broker) && broker is { Fenced: false, InControlledShutdown: false };

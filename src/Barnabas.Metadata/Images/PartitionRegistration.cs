@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Runtime.InteropServices;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
@@ -71,21 +72,25 @@ public sealed record PartitionRegistration
         return index >= 0 ? Directories[index] : throw new ArgumentException($"Broker {brokerId} has no replica of this partition.", nameof(brokerId));
     }
 
-    public static PartitionRegistration FromRecord(PartitionRecord record) => new PartitionRegistration
+    public static PartitionRegistration FromRecord(PartitionRecord record)
     {
-        Replicas = [.. record.Replicas],
-        Directories = DirectoriesOrMigrating(record.Directories, record.Replicas.Count),
-        Isr = [.. record.Isr],
-        RemovingReplicas = [.. record.RemovingReplicas],
-        AddingReplicas = [.. record.AddingReplicas],
-        EligibleLeaderReplicas = [.. record.EligibleLeaderReplicas ?? []],
-        LastKnownElr = [.. record.LastKnownElr ?? []],
-        Leader = record.Leader,
-        LeaderRecoveryState = record.LeaderRecoveryState,
-        LeaderEpoch = record.LeaderEpoch,
-        PartitionEpoch = record.PartitionEpoch,
-        MissedDeletion = RecordDeletion.In(record.UnknownTaggedFields),
-    }.WithStored(UncleanElection.In(record.UnknownTaggedFields));
+        ImmutableArray<int> replicas = [.. record.Replicas];
+        return new PartitionRegistration
+        {
+            Replicas = replicas,
+            Directories = DirectoriesOrMigrating(record.Directories, record.Replicas.Count),
+            Isr = Share(record.Isr, replicas),
+            RemovingReplicas = Share(record.RemovingReplicas, replicas),
+            AddingReplicas = Share(record.AddingReplicas, replicas),
+            EligibleLeaderReplicas = Share(record.EligibleLeaderReplicas, replicas),
+            LastKnownElr = Share(record.LastKnownElr, replicas),
+            Leader = record.Leader,
+            LeaderRecoveryState = record.LeaderRecoveryState,
+            LeaderEpoch = record.LeaderEpoch,
+            PartitionEpoch = record.PartitionEpoch,
+            MissedDeletion = RecordDeletion.In(record.UnknownTaggedFields),
+        }.WithStored(UncleanElection.In(record.UnknownTaggedFields));
+    }
 
     /// <summary>
     /// The partition after a change. Every change increments the partition epoch, and one that names a leader also the leader epoch.
@@ -102,7 +107,7 @@ public sealed record PartitionRegistration
             Directories = change.Directories is { } d ? DirectoriesOrMigrating(d, replicas.Length)
                 : change.Replicas is null ? Directories
                 : [.. replicas.Select(id => Replicas.IndexOf(id) is var i and >= 0 ? Directories[i] : KafkaUuid.MigratingDirectory)],
-            Isr = change.Isr is { } isr ? [.. isr] : Isr,
+            Isr = change.Isr is { } isr ? Share(isr, replicas) : Isr,
             RemovingReplicas = change.RemovingReplicas is { } removing ? [.. removing] : RemovingReplicas,
             AddingReplicas = change.AddingReplicas is { } adding ? [.. adding] : AddingReplicas,
             EligibleLeaderReplicas = change.EligibleLeaderReplicas is { } elr ? [.. elr] : EligibleLeaderReplicas,
@@ -148,6 +153,13 @@ public sealed record PartitionRegistration
         bool isImplied = IsRecovering(Leader, LeaderRecoveryState) && Replicas.Length > 1;
         unclean ??= isImplied ? new UncleanElection(LeaderEpoch, Replicas).Without(Isr) : null;
         return unclean is null ? this : this with { Unclean = unclean };
+    }
+
+    /// <summary>Most ISRs equal the replicas, and every node holds every partition.</summary>
+    private static ImmutableArray<int> Share(List<int>? brokers, ImmutableArray<int> replicas)
+    {
+        ReadOnlySpan<int> ids = CollectionsMarshal.AsSpan(brokers);
+        return ids.SequenceEqual(replicas.AsSpan()) ? replicas : [.. ids];
     }
 
     private static bool IsRecovering(int leader, sbyte recovery) => leader >= 0 && recovery == Recovering;

@@ -1,5 +1,5 @@
-using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Runtime.InteropServices;
 
 namespace Barnabas.Metadata.Images;
 
@@ -7,7 +7,7 @@ namespace Barnabas.Metadata.Images;
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TopicDelta
 {
-    private readonly SortedDictionary<int, PartitionRegistration> _changes = [];
+    private readonly SortedList<int, PartitionRegistration> _changes = new(capacity: 1);
 
     internal TopicDelta(string name, Guid id, TopicImage? image)
     {
@@ -26,34 +26,35 @@ public sealed class TopicDelta
     /// <summary>The new state of each partition that was changed or added, by partition id.</summary>
     public IReadOnlyDictionary<int, PartitionRegistration> PartitionChanges => _changes;
 
+    /// <summary>The topic after the delta. Null until the delta is applied.</summary>
+    internal TopicImage? Result { get; private set; }
+
     internal PartitionRegistration? Partition(int id) => _changes.TryGetValue(id, out var changed) ? changed : Image?.Partition(id);
 
     internal void Set(int id, PartitionRegistration partition) => _changes[id] = partition;
 
     internal TopicImage Apply()
     {
-        ImmutableArray<PartitionRegistration>.Builder partitions = ImmutableArray.CreateBuilder<PartitionRegistration>();
-        if (Image is not null)
+        ReadOnlySpan<PartitionRegistration> before = Image is null ? [] : Image.Partitions.AsSpan();
+        int count = before.Length;
+        for (int i = 0; i < _changes.Count; i++)
         {
-            partitions.AddRange(Image.Partitions);
+            int id = _changes.GetKeyAtIndex(i);
+            if (id > count)
+            {
+                throw new MetadataRecordException($"Topic {Name} has a partition {id} but no partition {count}.");
+            }
+
+            count = Math.Max(count, id + 1);
         }
 
-        foreach ((int id, PartitionRegistration partition) in _changes)
+        var partitions = new PartitionRegistration[count];
+        before.CopyTo(partitions);
+        for (int i = 0; i < _changes.Count; i++)
         {
-            if (id < partitions.Count)
-            {
-                partitions[id] = partition;
-            }
-            else if (id == partitions.Count)
-            {
-                partitions.Add(partition);
-            }
-            else
-            {
-                throw new MetadataRecordException($"Topic {Name} has a partition {id} but no partition {partitions.Count}.");
-            }
+            partitions[_changes.GetKeyAtIndex(i)] = _changes.GetValueAtIndex(i);
         }
 
-        return new TopicImage(Name, Id, partitions.DrainToImmutable());
+        return Result = new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions));
     }
 }

@@ -18,9 +18,9 @@ public sealed record TopicsImage(
         ImmutableDictionary<Guid, TopicImage>.Empty,
         ImmutableDictionary.Create<string, ImmutableSortedSet<string>>(StringComparer.Ordinal));
 
-    public TopicImage? Find(string name) => ByName.GetValueOrDefault(name);
+    public TopicImage? Find(string name) => ByName.TryGetValue(name, out TopicImage? topic) ? topic : null;
 
-    public TopicImage? Find(Guid id) => ById.GetValueOrDefault(id);
+    public TopicImage? Find(Guid id) => ById.TryGetValue(id, out TopicImage? topic) ? topic : null;
 
     public PartitionRegistration? Partition(string topic, int partition) => Find(topic)?.Partition(partition);
 

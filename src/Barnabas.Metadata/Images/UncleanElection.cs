@@ -19,19 +19,7 @@ internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver
     public bool IsOpen => !PassedOver.IsEmpty;
 
     /// <summary>Returns null if there is no such tagged field, or if the field is cut short. Ignores what a later release appends.</summary>
-    public static UncleanElection? In(List<RawTaggedField>? fields)
-    {
-        if (fields?.Find(static field => field.Tag == Tag) is not { Tag: Tag, Data: { Length: >= HeadValues * sizeof(int) } data })
-        {
-            return null;
-        }
-
-        int count = ValueAt(1);
-        bool isWhole = count >= 0 && count <= (data.Length / sizeof(int)) - HeadValues;
-        return isWhole ? Of(ValueAt(0), [.. Enumerable.Range(HeadValues, count).Select(ValueAt)]) : null;
-
-        int ValueAt(int index) => BinaryPrimitives.ReadInt32BigEndian(data.Span[(index * sizeof(int))..]);
-    }
+    public static UncleanElection? In(List<RawTaggedField>? fields) => fields is null ? null : Read(fields);
 
     public static UncleanElection Of(int epoch, ImmutableArray<int> passedOver) => epoch < 0 ? None : new(epoch, passedOver);
 
@@ -57,5 +45,19 @@ internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver
         }
 
         return [.. others ?? [], new RawTaggedField(Tag, data)];
+    }
+
+    private static UncleanElection? Read(List<RawTaggedField> fields)
+    {
+        if (fields.Find(static field => field.Tag == Tag) is not { Tag: Tag, Data: { Length: >= HeadValues * sizeof(int) } data })
+        {
+            return null;
+        }
+
+        int count = ValueAt(1);
+        bool isWhole = count >= 0 && count <= (data.Length / sizeof(int)) - HeadValues;
+        return isWhole ? Of(ValueAt(0), [.. Enumerable.Range(HeadValues, count).Select(ValueAt)]) : null;
+
+        int ValueAt(int index) => BinaryPrimitives.ReadInt32BigEndian(data.Span[(index * sizeof(int))..]);
     }
 }

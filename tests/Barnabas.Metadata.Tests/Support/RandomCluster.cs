@@ -1,3 +1,4 @@
+using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -27,6 +28,8 @@ internal sealed class RandomCluster
 
         Create();
     }
+
+    public TestController Controller => _controller;
 
     public MetadataImage Image => _controller.Image;
 
@@ -74,6 +77,46 @@ internal sealed class RandomCluster
                 return ReportIsr();
         }
     }
+
+    /// <summary>Like <see cref="Step"/>, with more crashes, with brokers that may report their logs, and with time that passes.</summary>
+    public string StepWithReports()
+    {
+        int broker = _random.Next(1, Brokers + 1);
+        bool isRunning = Image.Cluster.Broker(broker) is { Fenced: false };
+        switch (_random.Next(12))
+        {
+            case 0 or 1 or 2 when isRunning:
+                int salt = _random.Next();
+                _controller.Reports[broker] = [];
+                _controller.Answer(broker, question => LogOf((salt ^ (7 * question.BrokerId) ^ question.Partition) % 8));
+                return $"broker {broker} reports";
+            case 3 when isRunning:
+                _controller.Reports.Remove(broker);
+                _controller.Heartbeat(broker);
+                return $"broker {broker} no longer reports";
+            case 4 or 5 when isRunning:
+                _controller.LetExpire(broker);
+                return $"broker {broker} crashes";
+            case 0 or 1 or 2 or 3 when !isRunning:
+                return Start(broker);
+            case 6:
+                _controller.NowMs += _random.Next(4000);
+                return "time passes";
+            case 7:
+                string topic = Image.Topics.ByName.Keys.Order(StringComparer.Ordinal).Last();
+                _controller.Configure(ConfigResource.Topic(topic), "unclean.leader.election.enable", _random.Next(4) == 0 ? "true" : "false");
+                return $"configure {topic}";
+            default:
+                return Step();
+        }
+    }
+
+    private static ReplicaLog LogOf(int kind) => kind switch
+    {
+        0 => ReplicaLog.Unreadable,
+        1 => ReplicaLog.Gone,
+        _ => new ReplicaLog(10 * (kind / 2), [(0, 0)]),
+    };
 
     private string Create()
     {

@@ -3,8 +3,10 @@ using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Metadata.Sickness;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Tests.Support;
 
@@ -23,7 +25,9 @@ internal sealed class TestController
                 IsCombined = isCombined,
                 QuorumNodeIds = [1],
                 AutoLeaderRebalance = balancesLeaders,
+                Inform = Notes.Add,
                 Warn = Warnings.Add,
+                BypassesSickBrokers = () => Vitals is not null,
             },
             new PermissiveConfigs(),
             new Random(seed));
@@ -42,7 +46,12 @@ internal sealed class TestController
 
     public List<VersionedRecord> Log { get; } = [];
 
+    public List<string> Notes { get; } = [];
+
     public List<string> Warnings { get; } = [];
+
+    /// <summary>What all brokers send in their heartbeats. Without vitals, no broker is called sick.</summary>
+    public Vitals? Vitals { get; set; }
 
     /// <summary>What each broker reports in its heartbeats. One without an entry cannot report, like Apache Kafka's.</summary>
     public Dictionary<int, List<LogReport>> Reports { get; } = [];
@@ -97,7 +106,7 @@ internal sealed class TestController
             WantShutDown = wantShutDown,
             OfflineLogDirs = [.. offline],
             CordonedLogDirs = [],
-            UnknownTaggedFields = Reports.TryGetValue(id, out var reports) ? SurveyField.Of(reports) : null,
+            UnknownTaggedFields = FieldsOf(id),
         },
         Context));
 
@@ -161,10 +170,7 @@ internal sealed class TestController
     }
 
     /// <summary>Sets min.insync.replicas.</summary>
-    public void RequireInSync(ConfigResource resource, int replicas) => Assert.Equal(ErrorCode.None, Apply(Controller.IncrementalAlterConfigs(new()
-    {
-        Resources = [new() { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Configs = [new() { Name = "min.insync.replicas", Value = $"{replicas}" }] }],
-    })).Responses[0].ErrorCode);
+    public void RequireInSync(ConfigResource resource, int replicas) => Configure(resource, "min.insync.replicas", $"{replicas}");
 
     /// <summary>Creates a topic with one partition on these brokers.</summary>
     public Guid Assign(string name, int[] replicas, params (string Name, string? Value)[] configs)
@@ -191,5 +197,33 @@ internal sealed class TestController
         }
 
         return Assert.Single(Apply(Controller.CreateTopics(new CreateTopicsRequest { Topics = [topic] })).Topics);
+    }
+
+    public void Configure(ConfigResource resource, string key, string value) => Assert.Equal(ErrorCode.None, Apply(Controller.IncrementalAlterConfigs(new()
+    {
+        Resources = [new() { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Configs = [new() { Name = key, Value = value }] }],
+    })).Responses[0].ErrorCode);
+
+    /// <summary>Runs the elections that have become possible or due.</summary>
+    public void ElectWhenDue()
+    {
+        while (Apply(Controller.ElectLeadersWhenDue(Context)))
+        {
+        }
+    }
+
+    /// <summary>The broker asks for questions, and answers them in a second heartbeat.</summary>
+    public void Answer(int reporter, Func<LogQuestion, ReplicaLog> logOf)
+    {
+        var questions = SurveyField.QuestionsIn(Heartbeat(reporter).UnknownTaggedFields);
+        Reports[reporter] = questions.ConvertAll(question => new LogReport(question, logOf(question)));
+        Heartbeat(reporter);
+        Reports[reporter] = [];
+    }
+
+    private List<RawTaggedField>? FieldsOf(int broker)
+    {
+        List<RawTaggedField>? fields = Reports.TryGetValue(broker, out var reports) ? SurveyField.Of(reports) : null;
+        return Vitals is { } vitals ? SicknessField.With(fields, vitals) : fields;
     }
 }

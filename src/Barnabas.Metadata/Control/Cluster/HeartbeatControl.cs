@@ -121,9 +121,6 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
     private static VersionedRecord Fencing(BrokerRegistration broker) =>
         Change(new BrokerRegistrationChangeRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = Fence }, 0);
 
-    private static bool LeadsAny(MetadataImage image, int brokerId) =>
-        image.Topics.ById.Values.Any(t => t.Partitions.Any(p => p.Leader == brokerId));
-
     private static void AddCordonedDirectories(
         MetadataImage image,
         BrokerRegistration broker,
@@ -167,9 +164,11 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
             case BrokerState.Unfenced when request.WantFence:
                 return request.WantShutDown ? BrokerState.ShutdownNow : BrokerState.Fenced;
             case BrokerState.Unfenced when request.WantShutDown:
-                return !leadership.IsSingleNode(image, broker.Id) && LeadsAny(image, broker.Id) ? BrokerState.ControlledShutdown : BrokerState.ShutdownNow;
+                return !leadership.IsSingleNode(image, broker.Id) && leadership.LeadsAny(image, broker.Id)
+                    ? BrokerState.ControlledShutdown
+                    : BrokerState.ShutdownNow;
             case BrokerState.ControlledShutdown:
-                return LeadsAny(image, broker.Id) || LowestActiveOffset(image) < sessions.ControlledShutdownOffset(broker.Id)
+                return leadership.LeadsAny(image, broker.Id) || LowestActiveOffset(image) < sessions.ControlledShutdownOffset(broker.Id)
                     ? BrokerState.ControlledShutdown
                     : BrokerState.ShutdownNow;
             default:

@@ -10,15 +10,22 @@ namespace Barnabas.Metadata.Control.Cluster;
 /// Moves leadership away from sick brokers, and back when they have recovered. These are ordinary elections within the ISR,
 /// so a wrong verdict loses nothing that is committed. Owned by the controller's loop.
 /// </summary>
-internal sealed class SicknessControl(ControllerOptions options, SickBrokers brokers, PartitionRules rules, ElectionControl elections)
+internal sealed class SicknessControl(
+    ControllerOptions options, SickBrokers brokers, PartitionRules rules, ElectionControl elections, PartitionIndex partitions)
 {
+    /// <summary>A decision with this many elections leaves the remaining brokers to the next one.</summary>
+    private const int EnoughElections = 10_000;
+
     /// <summary>The elections that each sick broker has not applied yet, with the offsets of their records.</summary>
     private readonly Dictionary<int, Queue<(long Offset, Succession Succession)>> _successions = [];
 
     /// <summary>The offset of each broker's unfencing. A broker delays its heartbeats until it has applied that record.</summary>
     private readonly Dictionary<int, long> _unfencings = [];
 
-    /// <summary>The input of the last search for elections, if that found none. A search visits every partition.</summary>
+    /// <summary>The brokers that have had their turn in a search that takes several decisions.</summary>
+    private readonly HashSet<int> _visited = [];
+
+    /// <summary>The input of the last search for elections, if that found none. A search visits these brokers' replicas.</summary>
     private (TopicsImage? Topics, int[] Sick, int[] Recovered) _searched = (null, [], []);
 
     /// <inheritdoc cref="SickBrokers.All"/>
@@ -29,6 +36,7 @@ internal sealed class SicknessControl(ControllerOptions options, SickBrokers bro
         brokers.Clear();
         _successions.Clear();
         _unfencings.Clear();
+        _visited.Clear();
         _searched = (null, [], []);
     }
 
@@ -73,7 +81,7 @@ internal sealed class SicknessControl(ControllerOptions options, SickBrokers bro
         }
     }
 
-    /// <summary>Call it at least once a second.</summary>
+    /// <summary>Call it at least once a second. The reply says whether there may be more elections; if so, call again.</summary>
     public ControllerResult<bool> Review(MetadataImage image, ControllerContext context)
     {
         if (!options.BypassesSickBrokers())
@@ -90,20 +98,34 @@ internal sealed class SicknessControl(ControllerOptions options, SickBrokers bro
         bool isSearched = ReferenceEquals(_searched.Topics, image.Topics)
             && _searched.Sick.SequenceEqual(sick) && _searched.Recovered.SequenceEqual(recovered);
         bool hasWork = sick.Length + recovered.Length > 0;
+        bool isWhole = _visited.Count == 0;
         List<VersionedRecord> records = hasWork && !isSearched ? Elect(image, sick, recovered, context.NextOffset) : [];
-        _searched = (hasWork && records.Count == 0 ? image.Topics : null, sick, recovered);
-        return ControllerResults.InBatches(records, false);
+        _searched = (hasWork && isWhole && records.Count == 0 ? image.Topics : null, sick, recovered);
+        if (records.Count < EnoughElections)
+        {
+            _visited.Clear();
+        }
+
+        return ControllerResults.InBatches(records, _visited.Count > 0);
     }
 
     private List<VersionedRecord> Elect(MetadataImage image, int[] sick, int[] recovered, long nextOffset)
     {
         List<VersionedRecord> records = [];
         SortedDictionary<int, int> moved = [];
-        foreach (TopicImage topic in image.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
+        foreach (int brokerId in sick.Concat(recovered).TakeWhile(_ => records.Count < EnoughElections).Where(_visited.Add))
         {
-            foreach (var (index, partition) in topic.Partitions.Index())
+            bool isSick = sick.Contains(brokerId);
+            foreach (var (topic, index) in isSick && !partitions.LeadsAny(image, brokerId) ? [] : partitions.On(image, brokerId))
             {
-                if (sick.Contains(partition.Leader) && Depose(image, topic, index) is { } change && change.Build() is { } record)
+                // A partition with a sick leader is decided in that leader's turn.
+                PartitionRegistration partition = topic.Partitions[index];
+                if (brokerId != (sick.Contains(partition.Leader) ? partition.Leader : partition.Replicas[0]))
+                {
+                    continue;
+                }
+
+                if (partition.Leader == brokerId && isSick && Depose(image, topic, index) is { } change && change.Build() is { } record)
                 {
                     var succession = new Succession(topic.Id, index, change.Result.Leader, change.Result.LeaderEpoch);
                     _successions.TryAdd(partition.Leader, []);

@@ -17,11 +17,17 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
 
     private readonly PartitionRegistration _partition = topic.Partitions[index];
 
-    private int LastLeader => _partition.LastKnownElr.Concat(_partition.Isr).FirstOrDefault(PartitionRegistration.NoLeader);
+    public string Name => $"{topic.Name}-{index}";
+
+    /// <summary>The <see cref="Best"/> of all replicas.</summary>
+    public int[] BestReplicas => field ??= [.. Best(_partition.Replicas)];
+
+    private int LastLeader =>
+        (_partition.LastKnownElr.IsEmpty ? _partition.Isr : _partition.LastKnownElr) is [var first, ..] ? first : PartitionRegistration.NoLeader;
 
     /// <summary>Whether others may have led since, by records of the metadata that are lost.</summary>
     private bool MayHaveSuccessors =>
-        image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(RecoveredEpochKey) == $"{_partition.LeaderEpoch}";
+        image.Configurations.Of(ConfigResource.ClusterDefault).TryGetValue(RecoveredEpochKey, out string? epoch) && epoch == $"{_partition.LeaderEpoch}";
 
     /// <summary>
     /// Whether the last leader has a new disk, and fewer logs are absent than a commit needs. Every committed record then
@@ -42,9 +48,9 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     /// The replicas that may hold records which no reported log has. One whose disk has failed or whose broker was
     /// unregistered is given up, except for a last leader that may have been the only one with committed records.
     /// </summary>
-    public IEnumerable<int> Missing => AreAllLogsKnown
-        ? []
-        : _partition.Replicas.Where(replica => !HasLog(replica) && !(replica == LastLeader ? IsLastLeaderReplaced : IsGivenUp(replica)));
+    public IEnumerable<int> Missing => AreAllLogsKnown ? [] : _partition.Replicas.Where(IsAwaited);
+
+    public bool IsAnyMissing => !AreAllLogsKnown && _partition.Replicas.Any(IsAwaited);
 
     private bool AreAllLogsKnown => HasLog(LastLeader) && _partition.Replicas.All(replica => HasLog(replica) || IsCovered(replica));
 
@@ -69,7 +75,7 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     }
 
     /// <summary>Whether the reports prove that no replica has a committed record that this replica lacks.</summary>
-    public bool IsProvenBest(int replica) => AreAllLogsKnown && !MayHaveSuccessors && Best(_partition.Replicas).Contains(replica);
+    public bool IsProvenBest(int replica) => AreAllLogsKnown && !MayHaveSuccessors && BestReplicas.Contains(replica);
 
     /// <inheritdoc cref="BrokerRegistration.HasAdmittedLoss"/>
     public bool HasAdmittedLoss(int replica) => image.Cluster.Broker(replica)?.HasAdmittedLoss(topic.Name, index) == true;
@@ -155,15 +161,17 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
             return $"{Names("or", complete)}, which had every acknowledged record";
         }
 
-        if (Missing.Any())
+        if (IsAnyMissing)
         {
             return $"{Names("and", Missing)}, which may have acknowledged records that the others lack";
         }
 
         return _partition.Replicas.Contains(LastLeader)
-            ? $"{Names("or", Best(_partition.Replicas))}, which has the best log"
+            ? $"{Names("or", BestReplicas)}, which has the best log"
             : "an operator, because the last leader is not among the replicas";
     }
+
+    private bool IsAwaited(int replica) => !HasLog(replica) && !(replica == LastLeader ? IsLastLeaderReplaced : IsGivenUp(replica));
 
     private bool MayLead(int replica) => image.Cluster.IsActive(replica) && IsOnline(replica);
 

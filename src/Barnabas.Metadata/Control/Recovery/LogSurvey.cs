@@ -8,13 +8,13 @@ namespace Barnabas.Metadata.Control.Recovery;
 /// own logs and for those of brokers that do not. So the controller connects to nobody. Not replicated: a new controller
 /// asks again. Owned by the controller's loop.
 /// </summary>
-internal sealed class LogSurvey
+internal sealed class LogSurvey(WaitingPartitions waiting)
 {
     /// <summary>Whether a broker is a reporter. It is absent until its first heartbeat.</summary>
     private readonly Dictionary<int, bool> _isReporter = [];
-    private readonly Dictionary<LogQuestion, ReplicaLog> _logs = [];
-    private TopicsImage? _scanned;
-    private List<(TopicImage Topic, int Index)> _leaderless = [];
+
+    /// <summary>The last result of <see cref="HasReporterForAll"/>, and what it depends on besides the reporters.</summary>
+    private (ClusterImage? Cluster, FeaturesImage? Features, bool Result) _hasReporter;
 
     /// <summary>Rises with everything that the survey learns.</summary>
     public long Revision { get; private set; }
@@ -22,7 +22,8 @@ internal sealed class LogSurvey
     public void Clear()
     {
         _isReporter.Clear();
-        _logs.Clear();
+        _hasReporter = default;
+        waiting.Restart();
     }
 
     /// <summary>Takes in a broker's heartbeat. <paramref name="reports"/> is null if the broker is no reporter.</summary>
@@ -32,15 +33,23 @@ internal sealed class LogSurvey
         if (!_isReporter.TryGetValue(brokerId, out bool wasReporter) || wasReporter != isReporter)
         {
             _isReporter[brokerId] = isReporter;
+            _hasReporter = default;
+            waiting.AddNewsOfBroker(brokerId);
             Revision++;
         }
 
-        foreach (var (question, log) in reports ?? [])
+        if (reports is not [_, ..] || waiting.In(image).Count == 0)
         {
-            if (IsCurrent(image, question) && _logs.GetValueOrDefault(question)?.End != log.End)
+            return;
+        }
+
+        foreach (var (question, log) in reports)
+        {
+            if (waiting.Find(question.TopicId, question.Partition, question.LeaderEpoch) is { } partition
+                && partition.Replicas.Contains(question.BrokerId)
+                && image.Cluster.Broker(question.BrokerId) is { } broker && broker.Epoch == question.BrokerEpoch)
             {
-                _logs[question] = log;
-                Revision++;
+                Receive(partition, broker, log);
             }
         }
     }
@@ -48,85 +57,70 @@ internal sealed class LogSurvey
     /// <summary>Returns the open questions for a reporter. An unreadable log is asked for again, because it may come back.</summary>
     public List<LogQuestion> QuestionsFor(MetadataImage image, int reporter)
     {
+        if (waiting.In(image).Count == 0)
+        {
+            return [];
+        }
+
         bool isFirst = !_isReporter.Any(other => other.Value && other.Key < reporter && image.Cluster.IsActive(other.Key));
-        var open = from leaderless in Leaderless(image)
-                   let replicas = leaderless.Topic.Partitions[leaderless.Index].Replicas
-                   where isFirst || replicas.Contains(reporter)
-                   from replica in replicas
-                   where (replica == reporter || !_isReporter.GetValueOrDefault(replica, !image.Features.UsesZooKeeper))
-                       && image.Cluster.Broker(replica) is { Fenced: false }
-                   let question = QuestionOf(image, leaderless.Topic, leaderless.Index, replica)
-                   where _logs.GetValueOrDefault(question) is not { IsReadable: true }
-                   orderby _logs.ContainsKey(question), replica != reporter
-                   select question;
-        return [.. open.Take(SurveyField.MaxEntries)];
+        var asked = from broker in image.Cluster.Brokers.Values
+                    where !broker.Fenced && (broker.Id == reporter || !_isReporter.GetValueOrDefault(broker.Id, !image.Features.UsesZooKeeper))
+                    orderby broker.Id != reporter
+                    select (Broker: broker, Partitions: waiting.UnreportedBy(image, broker));
+        var open = asked.Where(static one => one.Partitions.Count > 0).ToArray();
+        return [.. Questions(isRepeated: false).Concat(Questions(isRepeated: true)).Take(SurveyField.MaxEntries)];
+
+        IEnumerable<LogQuestion> Questions(bool isRepeated) => open.SelectMany(one =>
+            from partition in one.Partitions
+            where (isFirst || partition.Replicas.Contains(reporter)) && (partition.LogOf(one.Broker) is not null) == isRepeated
+            select new LogQuestion(partition.TopicId, partition.Index, partition.LeaderEpoch, one.Broker.Id, one.Broker.Epoch));
     }
 
-    /// <summary>
-    /// Whether there are logs to compare, and somebody who can report them. A broker that has sent no heartbeat yet may be
-    /// a reporter.
-    /// </summary>
-    public bool CanCompare(MetadataImage image, PartitionRegistration partition)
+    /// <summary>Whether somebody can report the logs of any partition. A broker that has sent no heartbeat yet may be a reporter.</summary>
+    public bool HasReporterForAll(MetadataImage image)
     {
-        if (partition.Replicas.Length == 1)
+        if (!ReferenceEquals(_hasReporter.Cluster, image.Cluster) || !ReferenceEquals(_hasReporter.Features, image.Features))
         {
-            return false;
+            bool result = image.Features.UsesZooKeeper
+                ? image.Features.Migration == MigrationState.ZooKeeper && _isReporter.ContainsValue(true)
+                : image.Cluster.Brokers.Values.Any(broker => !broker.Fenced && MayReport(broker.Id));
+            _hasReporter = (image.Cluster, image.Features, result);
         }
 
-        if (image.Features.UsesZooKeeper)
-        {
-            return image.Features.Migration == MigrationState.ZooKeeper && _isReporter.ContainsValue(true);
-        }
-
-        return image.Cluster.Brokers.Values.Any(broker =>
-            _isReporter.GetValueOrDefault(broker.Id, true) && (!broker.Fenced || partition.Replicas.Contains(broker.Id)));
+        return _hasReporter.Result;
     }
 
-    public Candidates CandidatesOf(MetadataImage image, TopicImage topic, int index) =>
-        new(image, topic, index, replica => _logs.GetValueOrDefault(QuestionOf(image, topic, index, replica)));
+    /// <summary>Whether there are logs to compare, and somebody who can report them.</summary>
+    public bool CanCompare(MetadataImage image, PartitionRegistration partition) =>
+        partition.Replicas.Length != 1 && (HasReporterForAll(image) || HasOwnReporter(image, partition));
 
-    /// <summary>The partitions that have several replicas and no leader, by name.</summary>
-    public List<(TopicImage Topic, int Index)> Leaderless(MetadataImage image)
+    public Candidates CandidatesOf(MetadataImage image, TopicImage topic, int index)
     {
-        if (!ReferenceEquals(_scanned, image.Topics))
-        {
-            _scanned = image.Topics;
-            _leaderless = Scan(image.Topics);
-            foreach (LogQuestion question in _logs.Keys)
-            {
-                if (!IsCurrent(image, question))
-                {
-                    _logs.Remove(question);
-                }
-            }
-        }
-
-        return _leaderless;
+        PartitionRegistration partition = topic.Partitions[index];
+        WaitingPartition? reports = waiting.Find(topic.Id, index, partition.LeaderEpoch);
+        return new Candidates(image, topic, index, replica => reports?.LogOf(image.Cluster.Broker(replica)));
     }
 
-    private static List<(TopicImage Topic, int Index)> Scan(TopicsImage topics)
+    private bool MayReport(int brokerId) => _isReporter.GetValueOrDefault(brokerId, true);
+
+    private bool HasOwnReporter(MetadataImage image, PartitionRegistration partition) =>
+        !image.Features.UsesZooKeeper && partition.Replicas.Any(replica => image.Cluster.Broker(replica) is not null && MayReport(replica));
+
+    private void Receive(WaitingPartition partition, BrokerRegistration broker, ReplicaLog log)
     {
-        List<(TopicImage Topic, int Index)> found = [];
-        foreach (TopicImage topic in topics.ById.Values)
+        ReplicaLog? known = partition.LogOf(broker);
+        if (known?.End == log.End)
         {
-            for (int index = 0; index < topic.Partitions.Length; index++)
-            {
-                if (topic.Partitions[index] is { Leader: PartitionRegistration.NoLeader, Replicas.Length: > 1 })
-                {
-                    found.Add((topic, index));
-                }
-            }
+            return;
         }
 
-        return found.Count == 0 ? found : [.. found.OrderBy(static partition => partition.Topic.Name, StringComparer.Ordinal)];
+        if (known is { IsReadable: true } && !log.IsReadable)
+        {
+            waiting.ReopenReportsOf(broker.Id);
+        }
+
+        partition.Report(broker.Id, broker.Epoch, log);
+        waiting.AddNews(partition);
+        Revision++;
     }
-
-    private static LogQuestion QuestionOf(MetadataImage image, TopicImage topic, int index, int replica) =>
-        new(topic.Id, index, topic.Partitions[index].LeaderEpoch, replica, image.Cluster.Broker(replica)?.Epoch ?? -1);
-
-    private static bool IsCurrent(MetadataImage image, LogQuestion question) =>
-        image.Topics.Partition(question.TopicId, question.Partition) is { Leader: PartitionRegistration.NoLeader } partition
-        && partition.LeaderEpoch == question.LeaderEpoch
-        && partition.Replicas.Contains(question.BrokerId)
-        && image.Cluster.Broker(question.BrokerId)?.Epoch == question.BrokerEpoch;
 }

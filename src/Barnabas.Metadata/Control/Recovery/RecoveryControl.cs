@@ -9,7 +9,8 @@ namespace Barnabas.Metadata.Control.Recovery;
 /// Elects the leaders that have waited for the <see cref="LogSurvey"/>, and warns of the partitions that still wait.
 /// Owned by the controller's loop.
 /// </summary>
-internal sealed class RecoveryControl(ControllerOptions options, PartitionRules rules, LogSurvey survey)
+internal sealed class RecoveryControl(
+    ControllerOptions options, PartitionRules rules, LogSurvey survey, PartitionIndex index, WaitingPartitions waiting, ElectionLog log)
 {
     /// <summary>How long an election that may lose records waits for the reports of running replicas.</summary>
     public const int MaxReportWaitMs = 5000;
@@ -17,12 +18,12 @@ internal sealed class RecoveryControl(ControllerOptions options, PartitionRules 
     private const int WarningIntervalMs = 60_000;
     private const int MaxPartitionsPerWarning = 10;
 
-    /// <summary>Since when each leaderless partition has had a running replica.</summary>
-    private Dictionary<(Guid TopicId, int Index, int LeaderEpoch), long> _waitingSince = [];
+    private readonly PriorityQueue<WaitingPartition, long> _deadlines = new();
 
-    /// <summary>The facts that last led to no election. They hold until <see cref="_nextReviewMs"/>.</summary>
-    private (MetadataImage? Image, long Revision) _reviewed;
-    private long _nextReviewMs = long.MaxValue;
+    /// <summary>The survey's revision that last led to no election.</summary>
+    private long _reviewedRevision;
+    private bool _hadReporterForAll;
+    private bool _mayHaveOverdue;
     private long _nextWarningMs = long.MinValue;
 
     public LogSurvey Survey => survey;
@@ -31,26 +32,26 @@ internal sealed class RecoveryControl(ControllerOptions options, PartitionRules 
     public void Restart()
     {
         survey.Clear();
-        _waitingSince.Clear();
-        _reviewed = default;
+        _deadlines.Clear();
+        _reviewedRevision = 0;
     }
 
     /// <summary>Adds to the outcome of a reporter's heartbeat the elections that its reports allow, and the next questions.</summary>
     public ControllerResult<BrokerHeartbeatResponse> AfterHeartbeat(
         MetadataImage image, int brokerId, ControllerResult<BrokerHeartbeatResponse> result, long nowMs)
     {
-        if (survey.Leaderless(image).Count == 0)
+        if (waiting.In(image).Count == 0)
         {
             return result;
         }
 
-        image = result.Records.Count > 0 ? image.After(result.Records) : image;
+        image = result.Records.Count > 0 ? index.Preview(image, result.Records) : image;
         if (survey.QuestionsFor(image, brokerId) is [_, ..] questions)
         {
             result.Reply.UnknownTaggedFields = SurveyField.Of(questions);
         }
 
-        return _reviewed.Revision == survey.Revision
+        return _reviewedRevision == survey.Revision
             ? result
             : result with { Records = [.. result.Records, .. Review(image, nowMs)] };
     }
@@ -59,79 +60,97 @@ internal sealed class RecoveryControl(ControllerOptions options, PartitionRules 
     public bool AwaitsReports(MetadataImage image, ElectLeadersRequest request)
     {
         var named = request.TopicPartitions?.SelectMany(static topic => topic.Partitions.Select(index => (topic.Topic, index))).ToHashSet();
-        return survey.Leaderless(image).Any(partition =>
-            named?.Contains((partition.Topic.Name, partition.Index)) != false
-            && rules.Change(image, partition.Topic, partition.Index).AwaitsReports);
+        return waiting.In(image).Any(partition =>
+            index.Topic(partition.TopicId) is var topic
+            && named?.Contains((topic.Name, partition.Index)) != false
+            && rules.Change(image, topic, partition.Index).AwaitsReports);
     }
 
-    /// <summary>Returns the elections that have become possible. Call this periodically.</summary>
+    /// <summary>Returns the elections that have become possible. Visits only partitions with news. Call this periodically.</summary>
     public List<VersionedRecord> Review(MetadataImage image, long nowMs)
     {
-        if (ReferenceEquals(_reviewed.Image, image) && _reviewed.Revision == survey.Revision && nowMs < _nextReviewMs)
+        log.SummarizeWhenDue(nowMs);
+        while (_deadlines.TryPeek(out _, out long deadline) && deadline <= nowMs)
         {
-            return [];
+            WaitingPartition due = _deadlines.Dequeue();
+            due.IsTimed = false;
+            waiting.AddNews(due);
         }
 
-        var before = _waitingSince;
-        _waitingSince = [];
-        _nextReviewMs = long.MaxValue;
-        List<VersionedRecord> records = [];
-        List<(TopicImage Topic, int Index)> overdue = [];
-        foreach (var (topic, index) in survey.Leaderless(image))
+        if (_hadReporterForAll != survey.HasReporterForAll(image))
         {
-            PartitionRegistration partition = topic.Partitions[index];
-            if (!partition.Replicas.Any(image.Cluster.IsActive))
-            {
-                continue;
-            }
+            _hadReporterForAll = !_hadReporterForAll;
+            waiting.AddNewsForAll();
+        }
 
-            var key = (topic.Id, index, partition.LeaderEpoch);
-            _waitingSince[key] = before.GetValueOrDefault(key, nowMs);
-            long deadline = _waitingSince[key] + MaxReportWaitMs;
-            PartitionChange change = rules.Change(image, topic, index);
-            change.IsOverdue = nowMs >= deadline;
-            if (change.Build() is { } election && change.Result.Leader != PartitionRegistration.NoLeader)
+        List<VersionedRecord> records = [];
+        Func<int, bool> isActive = image.Cluster.IsActive;
+        foreach (WaitingPartition partition in waiting.TakeNews(image))
+        {
+            if (!partition.Replicas.Any(isActive))
             {
+                partition.DeadlineMs = null;
+            }
+            else if (Elect(image, partition, nowMs) is { } election)
+            {
+                // Records may fail to be written, and then have to be decided again.
+                waiting.AddNews(partition);
                 records.Add(election);
             }
-            else if (change.IsOverdue)
-            {
-                overdue.Add((topic, index));
-            }
-            else
-            {
-                _nextReviewMs = Math.Min(_nextReviewMs, deadline);
-            }
         }
 
-        if (overdue.Count > 0)
-        {
-            WarnWhenDue(image, overdue, nowMs);
-            _nextReviewMs = Math.Min(_nextReviewMs, _nextWarningMs);
-        }
-
-        // Records may fail to be written, and then have to be decided again.
-        _reviewed = records.Count == 0 ? (image, survey.Revision) : default;
+        WarnWhenDue(image, nowMs);
+        _reviewedRevision = records.Count == 0 ? survey.Revision : 0;
         return records;
     }
 
-    private void WarnWhenDue(MetadataImage image, List<(TopicImage Topic, int Index)> waiting, long nowMs)
+    private VersionedRecord? Elect(MetadataImage image, WaitingPartition partition, long nowMs)
     {
-        if (nowMs < _nextWarningMs)
+        partition.DeadlineMs ??= nowMs + MaxReportWaitMs;
+        PartitionChange change = rules.Change(image, index.Topic(partition.TopicId), partition.Index);
+        change.IsOverdue = nowMs >= partition.DeadlineMs;
+        if (change.Build() is { } election && change.Leader != PartitionRegistration.NoLeader)
+        {
+            return election;
+        }
+
+        _mayHaveOverdue |= change.IsOverdue;
+        if (!change.IsOverdue && !partition.IsTimed)
+        {
+            partition.IsTimed = true;
+            _deadlines.Enqueue(partition, partition.DeadlineMs.Value);
+        }
+
+        return null;
+    }
+
+    private void WarnWhenDue(MetadataImage image, long nowMs)
+    {
+        if (!_mayHaveOverdue || nowMs < _nextWarningMs)
+        {
+            return;
+        }
+
+        // After a review, only the partitions that it has elected have news.
+        WaitingPartition[] overdue = [.. waiting.In(image).Where(partition => partition.DeadlineMs <= nowMs && !partition.HasNews)];
+        _mayHaveOverdue = overdue.Length > 0;
+        if (!_mayHaveOverdue)
         {
             return;
         }
 
         _nextWarningMs = nowMs + WarningIntervalMs;
-        foreach (var (topic, index) in waiting.Take(MaxPartitionsPerWarning))
+        var byName = overdue.OrderBy(partition => index.Topic(partition.TopicId).Name, StringComparer.Ordinal)
+            .ThenBy(static partition => partition.Index);
+        foreach (WaitingPartition partition in byName.Take(MaxPartitionsPerWarning))
         {
-            var reasons = survey.CandidatesOf(image, topic, index).DescribeWait();
-            options.Warn($"{topic.Name}-{index} has no leader, and {string.Join("; ", reasons)}");
+            Candidates candidates = survey.CandidatesOf(image, index.Topic(partition.TopicId), partition.Index);
+            options.Warn($"{candidates.Name} has no leader, and {string.Join("; ", candidates.DescribeWait())}");
         }
 
-        if (waiting.Count > MaxPartitionsPerWarning)
+        if (overdue.Length > MaxPartitionsPerWarning)
         {
-            options.Warn($"{waiting.Count} partitions wait for a leader in all. barnabas topics --describe "
+            options.Warn($"{overdue.Length} partitions wait for a leader in all. barnabas topics --describe "
                 + "--unavailable-partitions lists them, and barnabas why explains each");
         }
     }

@@ -62,9 +62,25 @@ internal sealed record ReplicaLog(long End, ImmutableArray<(int Epoch, long Star
         return shared == NoEpoch ? Epochs[0].Epoch >= other.LastEpoch : shared == other.LastEpoch;
     }
 
+    /// <summary>Unlike a record's equality, this compares the arrays' elements.</summary>
+    public bool IsSameAs(ReplicaLog other) =>
+        Epochs.AsSpan().SequenceEqual(other.Epochs.AsSpan()) && Covered.AsSpan().SequenceEqual(other.Covered.AsSpan())
+        && this == other with { Epochs = Epochs, Covered = Covered };
+
     /// <summary>Where this log would start after a deletion, which spares the records of later epochs.</summary>
     public long StartAfter(RecordDeletion deletion) => Math.Min(
         deletion.Offset, Epochs.FirstOrDefault(entry => entry.Epoch > deletion.Epoch, (Epoch: NoEpoch, Start: End)).Start);
 
-    private int EpochOf(long offset) => Epochs.LastOrDefault(entry => entry.Start <= offset, (Epoch: NoEpoch, Start: 0)).Epoch;
+    private int EpochOf(long offset)
+    {
+        for (int i = Epochs.Length - 1; i >= 0; i--)
+        {
+            if (Epochs[i].Start <= offset)
+            {
+                return Epochs[i].Epoch;
+            }
+        }
+
+        return NoEpoch;
+    }
 }

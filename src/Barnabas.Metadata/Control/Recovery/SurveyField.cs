@@ -35,7 +35,8 @@ internal static class SurveyField
     public static List<LogReport>? ReportsIn(List<RawTaggedField>? fields)
     {
         var starts = Decode(StartsTag, fields, ReadStart) ?? [];
-        return Decode(Tag, fields, ReadReport)?.Select(WithStart).ToList();
+        var reports = Decode(Tag, fields, ReadReport);
+        return starts.Count == 0 ? reports : reports?.Select(WithStart).ToList();
 
         LogReport WithStart(LogReport report, int index)
         {

@@ -15,7 +15,8 @@ internal sealed class ClockEpochs
     /// <summary>The year 2056. A clock beyond it is wrong, and must not use up the epochs.</summary>
     private const int MaxEpoch = 1_000_000_000;
 
-    private int _startEpoch;
+    /// <summary>The result of <see cref="MinEpoch"/> for an image to which these epochs apply.</summary>
+    public int StartEpoch { get; private set; }
 
     public static int At(long nowMs) => (nowMs - OriginMs) / 1000 is > 0 and < MaxEpoch and long seconds ? (int)seconds : 0;
 
@@ -23,8 +24,8 @@ internal sealed class ClockEpochs
         image.Topics.Find(TopicName.RemoteLogMetadata) is not null && !image.Features.UsesZooKeeper;
 
     /// <summary>Called when the controller or a broker has started.</summary>
-    public void OnStart(long nowMs) => _startEpoch = At(nowMs);
+    public void OnStart(long nowMs) => StartEpoch = At(nowMs);
 
     /// <summary>The lowest epoch for a leader that starts from its disk.</summary>
-    public int MinEpoch(MetadataImage image) => ApplyTo(image) ? _startEpoch : 0;
+    public int MinEpoch(MetadataImage image) => ApplyTo(image) ? StartEpoch : 0;
 }

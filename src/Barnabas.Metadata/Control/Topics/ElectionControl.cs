@@ -10,17 +10,17 @@ namespace Barnabas.Metadata.Control.Topics;
 /// Decides on requested elections (KIP-460) and on periodic ones, which return leadership to the preferred replicas and elect unclean leaders for leaderless
 /// partitions that allow it. The image is the state; the controller's loop owns the due times.
 /// </summary>
-internal sealed class ElectionControl(ControllerOptions options, PartitionRules rules)
+internal sealed class ElectionControl(ControllerOptions options, PartitionRules rules, PartitionIndex partitions)
 {
     public const sbyte Unclean = 1;
 
-    /// <summary>The maximum number of periodic elections in one decision.</summary>
-    private const int MaxElections = 1000;
-
     private const sbyte Preferred = 0;
 
-    private long _nextBalanceMs;
-    private long _nextUncleanMs;
+    private readonly ElectionRound _balance = new(
+        options.LeaderImbalanceCheckIntervalMs, partitions.Displaced, (image, topic, index) => ElectPreferred(rules, image, topic, index));
+
+    private readonly ElectionRound _unclean = new(
+        options.UncleanElectionIntervalMs, partitions.Leaderless, (image, topic, index) => ElectLeaderless(rules, image, topic, index));
 
     public ControllerResult<ElectLeadersResponse> Elect(MetadataImage image, ElectLeadersRequest request)
     {
@@ -61,28 +61,23 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
     /// <summary>Restarts the intervals when this node becomes the active controller.</summary>
     public void Restart(long nowMs)
     {
-        _nextBalanceMs = nowMs + options.LeaderImbalanceCheckIntervalMs;
-        _nextUncleanMs = nowMs + options.UncleanElectionIntervalMs;
+        _balance.Restart(nowMs);
+        _unclean.Restart(nowMs);
     }
 
-    public bool IsRebalanceDueAt(long timeMs) => options.AutoLeaderRebalance && timeMs >= _nextBalanceMs;
+    public bool IsRebalanceDueAt(long timeMs) => options.AutoLeaderRebalance && timeMs >= _balance.DueMs;
 
     /// <summary>Runs the elections that are due. The reply says whether there may be more.</summary>
     public ControllerResult<bool> ElectWhenDue(MetadataImage image, ControllerContext context)
     {
         if (IsRebalanceDueAt(context.MonotonicMs))
         {
-            List<VersionedRecord> records = ElectWhere(
-                image, static partition => partition.Leader != partition.Replicas[0], static change => change.Election = Election.Preferred);
-            _nextBalanceMs = records.Count == MaxElections ? context.MonotonicMs : context.MonotonicMs + options.LeaderImbalanceCheckIntervalMs;
-            return ControllerResults.InBatches(records, true);
+            return ControllerResults.InBatches(_balance.Continue(image, context.MonotonicMs), true);
         }
 
-        if (context.MonotonicMs >= _nextUncleanMs)
+        if (context.MonotonicMs >= _unclean.DueMs)
         {
-            List<VersionedRecord> records = ElectWhere(image, static partition => partition.Leader == PartitionRegistration.NoLeader, static _ => { });
-            _nextUncleanMs = records.Count == MaxElections ? context.MonotonicMs : context.MonotonicMs + options.UncleanElectionIntervalMs;
-            return ControllerResults.InBatches(records, true);
+            return ControllerResults.InBatches(_unclean.Continue(image, context.MonotonicMs), true);
         }
 
         return ControllerResults.Reply(false);
@@ -96,23 +91,20 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
 
     private static IEnumerable<TopicImage> InOrder(TopicsImage topics) => topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal);
 
-    private List<VersionedRecord> ElectWhere(MetadataImage image, Func<PartitionRegistration, bool> isNeeded, Action<PartitionChange> prepare)
+    private static VersionedRecord? ElectPreferred(PartitionRules rules, MetadataImage image, TopicImage topic, int index)
     {
-        IEnumerable<VersionedRecord> elections =
-            from topic in InOrder(image.Topics)
-            from id in Enumerable.Range(0, topic.Partitions.Length)
-            where isNeeded(topic.Partitions[id])
-            let record = Build(rules.Change(image, topic, id), prepare)
-            where record is not null
-            select record.Value;
-        return [.. elections.Take(MaxElections)];
-    }
+        if (topic.Partitions[index].Leader == topic.Partitions[index].Replicas[0])
+        {
+            return null;
+        }
 
-    private static VersionedRecord? Build(PartitionChange change, Action<PartitionChange> prepare)
-    {
-        prepare(change);
+        PartitionChange change = rules.Change(image, topic, index);
+        change.Election = Election.Preferred;
         return change.Build();
     }
+
+    private static VersionedRecord? ElectLeaderless(PartitionRules rules, MetadataImage image, TopicImage topic, int index) =>
+        topic.Partitions[index].Leader == PartitionRegistration.NoLeader ? rules.Change(image, topic, index).Build() : null;
 
     /// <summary>
     /// If every replica has lost its log directory, moves one to a directory that is online, where its broker creates an empty log. The disk may only be

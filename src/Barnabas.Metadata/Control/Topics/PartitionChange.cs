@@ -13,8 +13,11 @@ namespace Barnabas.Metadata.Control.Topics;
 /// </summary>
 internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRegistration partition)
 {
+    private const int MaxReplicasOnStack = 8;
+
     private ImmutableArray<int> _elr = partition.EligibleLeaderReplicas;
     private bool _doubtsIsr = partition.IsLastInSyncDoubted;
+    private PartitionChangeRecord? _built;
 
     /// <summary>Whether a broker may lead: it must be alive and not shutting down, and the directory of its replica online.</summary>
     public required Func<int, bool> IsAcceptableLeader { get; set; }
@@ -64,22 +67,31 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
     /// <summary>Looks up the replicas' logs. It returns null if there is nothing to compare, or nobody to ask.</summary>
     public Func<Candidates?>? FindCandidates { get; init; }
 
-    /// <summary>Called with a leader that is not known to have every acknowledged record.</summary>
-    public Action<int>? OnUncleanChoice { get; init; }
+    /// <summary>Called with a leader that is not known to have every acknowledged record, and with the logs if they were compared.</summary>
+    public Action<int, Candidates?>? OnUncleanChoice { get; init; }
 
     /// <inheritdoc cref="ClockEpochs.MinEpoch"/>
     public int MinEpochFromDisk { get; init; }
 
     /// <summary>The partition with the record that <see cref="Build"/> has returned.</summary>
-    public PartitionRegistration Result { get => field ?? partition; private set; }
+    public PartitionRegistration Result
+    {
+        get => _built is null ? partition : field ??= partition.Merge(_built);
+        private set;
+    }
+
+    /// <summary>The leader of <see cref="Result"/>.</summary>
+    public int Leader => _built is null or { Leader: PartitionRegistration.NoLeaderChange } ? partition.Leader : _built.Leader;
 
     /// <summary>Whether the running replicas have had their time to report.</summary>
     public bool IsOverdue { get; set; }
 
     /// <summary>Whether there is a choice between running replicas, and one of them has not reported its log.</summary>
     public bool AwaitsReports => Candidates is { } candidates
-        && Assignment.Replicas.Where(IsAcceptableLeader).ToArray() is { Length: > 1 } running
+        && Running.ToArray() is { Length: > 1 } running
         && !Array.TrueForAll(running, candidates.HasReported);
+
+    private IEnumerable<int> Running => Assignment.Replicas.Where(IsAcceptableLeader);
 
     private Candidates? Candidates => field ??= FindCandidates?.Invoke();
 
@@ -135,7 +147,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         CompleteReassignment();
         UpdateEligibleReplicas();
         bool unclean = Elect(record);
-        if (partition.Replicas.Except(Assignment.Replicas).Any())
+        if (partition.Replicas.AsSpan().ContainsAnyExcept(Assignment.Replicas.AsSpan()))
         {
             BumpLeaderEpoch(record);
         }
@@ -145,13 +157,13 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             _elr = [];
         }
 
-        if (!_elr.SequenceEqual(partition.EligibleLeaderReplicas))
+        if (!AreEqual(_elr, partition.EligibleLeaderReplicas))
         {
             record.EligibleLeaderReplicas = [.. _elr];
         }
 
         // Without eligible replicas the ISR keeps its last member, which alone has every acknowledged record.
-        if (record.Isr is null && (!Isr.IsEmpty || ElrEnabled) && !Isr.SequenceEqual(partition.Isr))
+        if (record.Isr is null && (!Isr.IsEmpty || ElrEnabled) && !AreEqual(Isr, partition.Isr))
         {
             record.Isr = [.. Isr];
         }
@@ -178,11 +190,11 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             return null;
         }
 
-        Result = partition.Merge(record);
+        _built = record;
 
         // After a rollback of the metadata, a log may have later epochs than the partition.
         int minEpoch = StartsFromDisk(record.Leader) ? Math.Max(MinEpochFromDisk, Candidates?.LastEpoch + 1 ?? 0) : 0;
-        if (Result.LeaderEpoch >= minEpoch)
+        if (minEpoch == 0 || Result.LeaderEpoch >= minEpoch)
         {
             return new VersionedRecord(record, MetadataVersion.PartitionChangeRecordVersion);
         }
@@ -221,7 +233,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
     private void CompleteReassignment()
     {
-        if (Assignment.IsComplete(Isr) && KeepsEnoughCopies(Assignment.Target))
+        if (Assignment.IsUnderWay && Assignment.IsComplete(Isr) && KeepsEnoughCopies(Assignment.Target))
         {
             Isr = Isr.RemoveRange(Assignment.Removing);
             Assignment = new(Assignment.Target, [], []);
@@ -235,9 +247,24 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             return;
         }
 
-        _elr = Isr.Length >= MinInSyncReplicas
-            ? []
-            : [.. Assignment.Replicas.Where(replica => StaysEligible(replica) && !Isr.Contains(replica)).Order()];
+        _elr = Isr.Length >= MinInSyncReplicas ? [] : EligibleReplicas();
+    }
+
+    private ImmutableArray<int> EligibleReplicas()
+    {
+        Span<int> eligible = Assignment.Replicas.Length <= MaxReplicasOnStack ? stackalloc int[MaxReplicasOnStack] : new int[Assignment.Replicas.Length];
+        int count = 0;
+        foreach (int replica in Assignment.Replicas)
+        {
+            if (StaysEligible(replica) && !Isr.Contains(replica))
+            {
+                eligible[count++] = replica;
+            }
+        }
+
+        eligible = eligible[..count];
+        eligible.Sort();
+        return eligible.SequenceEqual(_elr.AsSpan()) ? _elr : [.. eligible];
     }
 
     private bool StaysEligible(int replica) => (_elr.Contains(replica) || partition.Isr.Contains(replica)) && replica != UncleanShutdownReplica;
@@ -295,18 +322,30 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             return (partition.Leader, false);
         }
 
-        foreach (int replica in Assignment.Replicas.OrderBy(IsSick))
+        int? firstSick = null;
+        foreach (int replica in Assignment.Replicas)
         {
-            if (MayLead(replica))
+            if (!MayLead(replica))
+            {
+                continue;
+            }
+
+            if (!IsSick(replica))
             {
                 return (replica, false);
             }
+
+            firstSick ??= replica;
         }
 
-        int[] running = [.. Assignment.Replicas.Where(IsAcceptableLeader)];
-        if (running.Length > 0 && (Candidates is { } candidates ? ChooseByLogs(candidates, running) : Guess(running)) is { } chosen)
+        if (firstSick is { } sick)
         {
-            OnUncleanChoice?.Invoke(chosen);
+            return (sick, false);
+        }
+
+        if (Assignment.Replicas.Any(IsAcceptableLeader) && (Candidates is { } candidates ? ChooseByLogs(candidates) : Guess()) is { } chosen)
+        {
+            OnUncleanChoice?.Invoke(chosen, Candidates);
             return (chosen, true);
         }
 
@@ -335,7 +374,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         return replica == last || (candidates.HasLog(last) && candidates.Best([last, replica]).Contains(replica));
     }
 
-    private int? ChooseByLogs(Candidates candidates, int[] running)
+    private int? ChooseByLogs(Candidates candidates)
     {
         if (Election == Election.Unclean || TrustedLeader(candidates) is not null)
         {
@@ -345,26 +384,31 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
             }
 
             bool mayChoose = Election == Election.Unclean || candidates.HasLog(CrashedLeader!.Value);
-            return (mayChoose ? FirstRunning(candidates.Best(running)) : null) ?? Guess(running);
+            return (mayChoose ? FirstRunning(candidates.Best(Running)) : null) ?? Guess();
         }
 
         bool waits = CrashedLeader is not { } crashed
             || !(candidates.HasLog(crashed) || candidates.IsLastLeaderReplaced)
-            || candidates.Missing.Any();
-        return waits ? null : FirstRunning(candidates.Best(Assignment.Replicas));
+            || candidates.IsAnyMissing;
+        if (waits)
+        {
+            return null;
+        }
 
-        int? FirstRunning(IEnumerable<int> replicas) => replicas.Intersect(running).Cast<int?>().FirstOrDefault();
+        return FirstRunning(AreEqual(Assignment.Replicas, partition.Replicas) ? candidates.BestReplicas : candidates.Best(Assignment.Replicas));
     }
 
+    private int? FirstRunning(IEnumerable<int> replicas) => replicas.Where(IsAcceptableLeader).Select(static id => (int?)id).FirstOrDefault();
+
     /// <summary>Kafka's rule, which looks at no log: the last leader has lost only what it had not flushed (KIP-966).</summary>
-    private int? Guess(int[] running)
+    private int? Guess()
     {
-        if (CrashedLeader is { } last && running.Contains(last))
+        if (CrashedLeader is { } last && IsAcceptableLeader(last))
         {
             return last;
         }
 
-        return Election == Election.Unclean ? running[0] : null;
+        return Election == Election.Unclean ? Running.First() : null;
     }
 
     private bool MayLead(int replica) =>
@@ -399,7 +443,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
     private void UpdateAssignment(PartitionChangeRecord record)
     {
-        if (MetadataVersion.SupportsDirectoryAssignment)
+        if (MetadataVersion.SupportsDirectoryAssignment && (Relocation is not null || !AreEqual(Assignment.Replicas, partition.Replicas)))
         {
             Guid[] directories = [.. Assignment.Replicas.Select(DirectoryOf)];
             if (!directories.AsSpan().SequenceEqual(partition.Directories.AsSpan()))
@@ -418,5 +462,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
         : partition.Replicas.IndexOf(replica) is var index and >= 0 ? partition.Directories[index]
         : DefaultDirectory(replica);
 
-    private static List<int>? IfChanged(ImmutableArray<int> from, ImmutableArray<int> to) => from.SequenceEqual(to) ? null : [.. to];
+    private static List<int>? IfChanged(ImmutableArray<int> from, ImmutableArray<int> to) => AreEqual(from, to) ? null : [.. to];
+
+    private static bool AreEqual(ImmutableArray<int> one, ImmutableArray<int> other) => one.AsSpan().SequenceEqual(other.AsSpan());
 }

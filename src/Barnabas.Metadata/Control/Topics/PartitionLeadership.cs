@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Wire;
@@ -6,7 +5,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Metadata.Control.Topics;
 
 /// <summary>Updates leaders and ISRs when brokers and their directories come and go. Stateless: the image is the state.</summary>
-internal sealed class PartitionLeadership(ControllerOptions options, PartitionRules rules)
+internal sealed class PartitionLeadership(ControllerOptions options, PartitionRules rules, PartitionIndex index)
 {
     /// <summary>Removes a departing broker from its ISRs and moves leadership of its partitions to other brokers.</summary>
     public void RemoveBroker(MetadataImage image, int brokerId, List<VersionedRecord> records) =>
@@ -27,10 +26,12 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
         options.IsCombined && brokerId == options.NodeId && !image.Features.UsesZooKeeper
         && image.Cluster.Brokers.Count == 1 && image.Cluster.Controllers.Count <= 1 && options.QuorumNodeIds.Count <= 1;
 
-    /// <summary>Elects leaders for leaderless partitions, now that the broker may lead.</summary>
+    public bool LeadsAny(MetadataImage image, int brokerId) => index.LeadsAny(image, brokerId);
+
+    /// <summary>Elects leaders for the broker's leaderless partitions, now that the broker may lead.</summary>
     public void AddBroker(MetadataImage image, int brokerId, List<VersionedRecord> records) => ChangeAll(
         image,
-        static (_, partition) => partition.Leader == PartitionRegistration.NoLeader,
+        index.LeaderlessOn(image, brokerId),
         broker => broker == brokerId || image.Cluster.IsActive(broker),
         static _ => { },
         records);
@@ -69,7 +70,7 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
     public void RemoveDirectories(MetadataImage image, int brokerId, IReadOnlyCollection<Guid> directories, List<VersionedRecord> records) => Remove(
         image,
         brokerId,
-        (_, partition) => partition.Replicas.IndexOf(brokerId) is var index and >= 0 && directories.Contains(partition.Directories[index]),
+        (_, partition) => partition.Replicas.IndexOf(brokerId) is var at and >= 0 && directories.Contains(partition.Directories[at]),
         isUnclean: false,
         records);
 
@@ -90,7 +91,7 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
     private void Remove(
         MetadataImage image, int brokerId, Func<TopicImage, PartitionRegistration, bool> concerns, bool isUnclean, List<VersionedRecord> records) => ChangeAll(
         image,
-        concerns,
+        index.On(image, brokerId).Where(one => concerns(one.Topic, one.Topic.Partitions[one.Index])),
         broker => broker != brokerId && image.Cluster.IsActive(broker),
         change =>
         {
@@ -105,25 +106,18 @@ internal sealed class PartitionLeadership(ControllerOptions options, PartitionRu
 
     private void ChangeAll(
         MetadataImage image,
-        Func<TopicImage, PartitionRegistration, bool> concerns,
+        IEnumerable<(TopicImage Topic, int Index)> partitions,
         Func<int, bool> isActive,
         Action<PartitionChange> alter,
         List<VersionedRecord> records)
     {
-        foreach (TopicImage topic in image.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
+        foreach (var (topic, id) in partitions)
         {
-            ImmutableArray<PartitionRegistration> partitions = topic.Partitions;
-            for (int id = 0; id < partitions.Length; id++)
+            PartitionChange change = rules.Change(image, topic, id, isActive);
+            alter(change);
+            if (change.Build() is { } record)
             {
-                if (concerns(topic, partitions[id]))
-                {
-                    PartitionChange change = rules.Change(image, topic, id, isActive);
-                    alter(change);
-                    if (change.Build() is { } record)
-                    {
-                        records.Add(record);
-                    }
-                }
+                records.Add(record);
             }
         }
     }

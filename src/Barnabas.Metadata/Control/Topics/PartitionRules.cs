@@ -1,14 +1,17 @@
 using Barnabas.Metadata.Control.Recovery;
+using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Topics;
 
-/// <summary>Prepares the change of a partition: who may lead it, and how many replicas it needs in sync. Stateless: the image is the state.</summary>
-internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey, ClockEpochs epochs)
+/// <summary>Prepares the change of a partition: who may lead it, and how many replicas it needs in sync. Owned by the controller's loop.</summary>
+internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey, ClockEpochs epochs, ElectionLog log)
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
     private const string UncleanLeaderElection = "unclean.leader.election.enable";
+
+    private Shared? _shared;
 
     /// <inheritdoc cref="PartitionChange.IsSick"/>
     public Func<int, bool> IsSick { get; init; } = static _ => false;
@@ -19,54 +22,56 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
     /// </summary>
     public PartitionChange Change(MetadataImage image, TopicImage topic, int partitionId, Func<int, bool>? isActive = null)
     {
-        isActive ??= image.Cluster.IsActive;
+        if (!ReferenceEquals(_shared?.Image, image))
+        {
+            _shared = new Shared(image);
+        }
+
+        Shared shared = _shared!;
+        isActive ??= shared.IsActive;
         PartitionRegistration partition = topic.Partitions[partitionId];
+        var settings = image.Configurations.OfTopic(topic.Name);
+        string? minInSync = settings.TryGetValue(MinInSyncReplicas, out string? own) ? own : shared.MinInSync;
+        string? unclean = settings.TryGetValue(UncleanLeaderElection, out own) ? own : shared.Unclean;
+        bool isUncleanEnabled = bool.TryParse(unclean, out bool isOn) ? isOn : options.UncleanLeaderElection;
         return new PartitionChange(topic.Id, partitionId, partition)
         {
             IsAcceptableLeader = broker => isActive(broker) && IsOnline(image, partition, broker),
             IsSick = IsSick,
-            DefaultDirectory = broker => image.Cluster.Broker(broker)?.DefaultDirectory ?? KafkaUuid.MigratingDirectory,
-            MetadataVersion = image.Features.MetadataVersion,
+            DefaultDirectory = shared.DefaultDirectory,
+            MetadataVersion = shared.MetadataVersion,
             UsesZooKeeper = image.Features.UsesZooKeeper,
-            ElrEnabled = image.Features.IsElrEnabled,
-            MinInSyncReplicas = EffectiveMinInSyncReplicas(image, topic.Name, partition),
-            Election = IsUncleanElectionEnabled(image, topic.Name) ? Election.Unclean : Election.Online,
-            MinEpochFromDisk = epochs.MinEpoch(image),
+            ElrEnabled = shared.IsElrEnabled,
+            MinInSyncReplicas = Math.Min(int.TryParse(minInSync, out int set) ? set : options.MinInSyncReplicas, partition.Replicas.Length),
+            Election = isUncleanEnabled ? Election.Unclean : Election.Online,
+            MinEpochFromDisk = shared.HasClockEpochs ? epochs.StartEpoch : 0,
             FindCandidates = () => survey.CanCompare(image, partition) ? survey.CandidatesOf(image, topic, partitionId) : null,
-            OnUncleanChoice = partition.Replicas.Length > 1 ? leader => Explain(image, topic, partitionId, leader) : null,
+            OnUncleanChoice = partition.Replicas.Length > 1
+                ? (leader, candidates) => log.Explain(candidates ?? survey.CandidatesOf(image, topic, partitionId), leader)
+                : null,
         };
     }
 
     private static bool IsOnline(MetadataImage image, PartitionRegistration partition, int broker) =>
         partition.Replicas.IndexOf(broker) is var index && (index < 0 || image.Cluster.Broker(broker)!.IsOnline(partition.Directories[index]));
 
-    private static string? TopicOrCluster(MetadataImage image, string topic, string key) =>
-        image.Configurations.OfTopic(topic).GetValueOrDefault(key)
-        ?? image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(key);
-
-    private void Explain(MetadataImage image, TopicImage topic, int index, int leader)
+    /// <summary>What is the same for all partitions of an image. One decision may change many of them.</summary>
+    private sealed class Shared(MetadataImage image)
     {
-        Candidates candidates = survey.CandidatesOf(image, topic, index);
-        string elected = $"{topic.Name}-{index} has no replica that is known to be complete. Broker {leader} is elected";
-        if (!candidates.Missing.Any() && candidates.Best(topic.Partitions[index].Replicas).Contains(leader))
-        {
-            options.Inform($"{elected} for having the best log: {candidates.DescribeLogs()}");
-        }
-        else
-        {
-            options.Warn($"{elected}, although others may have records that it lacks: {candidates.DescribeLogs()}");
-        }
-    }
+        public MetadataImage Image { get; } = image;
 
-    private int EffectiveMinInSyncReplicas(MetadataImage image, string topic, PartitionRegistration partition)
-    {
-        string? value = TopicOrCluster(image, topic, MinInSyncReplicas);
-        return Math.Min(value is not null && int.TryParse(value, out int set) ? set : options.MinInSyncReplicas, partition.Replicas.Length);
-    }
+        public MetadataVersion MetadataVersion { get; } = image.Features.MetadataVersion;
 
-    private bool IsUncleanElectionEnabled(MetadataImage image, string topic)
-    {
-        string? value = TopicOrCluster(image, topic, UncleanLeaderElection);
-        return value is not null && bool.TryParse(value, out bool set) ? set : options.UncleanLeaderElection;
+        public bool IsElrEnabled { get; } = image.Features.IsElrEnabled;
+
+        public bool HasClockEpochs { get; } = ClockEpochs.ApplyTo(image);
+
+        public string? MinInSync { get; } = image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(MinInSyncReplicas);
+
+        public string? Unclean { get; } = image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(UncleanLeaderElection);
+
+        public Func<int, bool> IsActive { get; } = image.Cluster.IsActive;
+
+        public Func<int, Guid> DefaultDirectory => field ??= broker => Image.Cluster.Broker(broker)?.DefaultDirectory ?? KafkaUuid.MigratingDirectory;
     }
 }
