@@ -222,7 +222,6 @@ internal sealed class Node
             ClusterId = _settings.RestoredDisks is null ? ClusterId : RestoredClusterId,
             Bind = (endpoint, _) => _network.Bind(process, endpoint),
             Decorate = handler => Tap(_settings.Decorate(process, handler)),
-            DecoratorsAllowReuse = true,
             Witness = witness,
             Seed = _random.Next(),
         };

@@ -182,7 +182,7 @@ internal sealed class BrokerParts
             parts.Parts,
             metadata.Source,
             node.Configuration.InterBrokerListenerName,
-            handler => Decorate(node.Options, authorization.Guard(node.Changes.Watch(handler, metadata.Image))));
+            handler => node.Options.Decorate(authorization.Guard(node.Changes.Watch(handler, metadata.Image))));
         Node = node;
         List = parts;
         Tls = tls;
@@ -268,11 +268,5 @@ internal sealed class BrokerParts
                 OnSingleNode = () => node.Current.UseOneReplica(node.Options.HasConfigurationFile),
             };
         return new(node, storage, source, incarnation, tasks);
-    }
-
-    private static IApiHandler Decorate(BrokerOptions options, IApiHandler handler)
-    {
-        IApiHandler decorated = options.Decorate(handler);
-        return decorated == handler || options.DecoratorsAllowReuse ? decorated : new KeptResponses(decorated);
     }
 }

@@ -127,7 +127,6 @@ public sealed class KafkaNode
             HostMemory = _memory,
             ObjectStore = _options.ObjectStore,
             Decorate = _tap.Decorate,
-            DecoratorsAllowReuse = true,
             ClusterId = ClusterId,
             BootstrapRefusal = BootstrapRefusal,
         };

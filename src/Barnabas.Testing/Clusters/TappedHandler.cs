@@ -99,7 +99,6 @@ internal sealed class TappedHandler(RequestTap tap, IApiHandler handler) : IApiH
                 IResponse? response = await SignalledAsync(handler.HandleAsync(context, body)).ConfigureAwait(false);
                 if (response is not null)
                 {
-                    context.KeepResponse();
                     (reply as FakeReply.ChangedReply)?.Change(response);
                 }
 

@@ -187,7 +187,7 @@ public sealed class AuthorizerTests
         where type is { IsAbstract: false } && type.IsAssignableTo(typeof(IApiHandler))
         // These wrap other handlers. The last one checks the rights for its queries itself.
         where type.DeclaringType != typeof(ChangeLog)
-        where type != typeof(GuardedHandler) && type != typeof(KeptResponses) && type != typeof(TaggedQueryHandler)
+        where type != typeof(GuardedHandler) && type != typeof(TaggedQueryHandler)
         let method = type.GetMethod("Authorize", BindingFlags.Instance | BindingFlags.NonPublic)
         where method is null || method.DeclaringType == method.GetBaseDefinition().DeclaringType
         select type.Name);

@@ -10,7 +10,6 @@ internal sealed class MessageEmitter
     private readonly MessageModel _model;
     private readonly CodeWriter _code = new();
     private readonly ErrorsEmitter _errors;
-    private readonly RecyclingEmitter _recycling;
 
     public MessageEmitter(SchemaFile file, MessageDefinition message)
     {
@@ -18,7 +17,6 @@ internal sealed class MessageEmitter
         _message = message;
         _model = new MessageModel(message);
         _errors = new(_model, _code);
-        _recycling = new RecyclingEmitter(file, _model, _code);
     }
 
     public string Emit()
@@ -27,11 +25,6 @@ internal sealed class MessageEmitter
         _code.Line($"// From protocol/{_file.Path} by tools/Barnabas.Protocol.Generator.");
         _code.Line("#nullable enable");
         _code.Line();
-        if (_recycling.RecyclesMessage)
-        {
-            _code.Line("using Barnabas.Memory;");
-        }
-
         foreach (string used in (string[])["Apis", "Errors", "Records", "Wire"])
         {
             _code.Line($"using Barnabas.Protocol.{used};");
@@ -70,11 +63,6 @@ internal sealed class MessageEmitter
         string check = $"ProtocolException.ThrowIfUnknownVersion(\"{_message.Name}\", version, {versions.Lowest}, {versions.Highest});";
         EmitCodec(fields, versions, check);
         _errors.Emit("void IErrorSource.CollectErrors", fields);
-        if (_recycling.RecyclesMessage)
-        {
-            _recycling.Emit(fields);
-        }
-
         foreach (StructDefinition structure in _message.Structs.Where(s => !_model.Live(s).IsEmpty))
         {
             _code.Line();
@@ -123,11 +111,6 @@ internal sealed class MessageEmitter
             yield return "IErrorSource";
         }
 
-        if (_recycling.RecyclesMessage)
-        {
-            yield return RecyclingEmitter.Interface;
-        }
-
         yield return $"IMessageType<{_message.Name}>";
     }
 
@@ -162,8 +145,7 @@ internal sealed class MessageEmitter
         string name = _model.ClassName(structure.Name);
         VersionRange live = _model.Live(structure);
         FieldModel[] fields = Fields(structure.Fields, live);
-        bool isRecycled = _recycling.Recycles(structure);
-        _code.Open($"public sealed class {name} : IMessage{(isRecycled ? $", {RecyclingEmitter.Interface}" : "")}");
+        _code.Open($"public sealed class {name} : IMessage");
         EmitProperties(fields, live);
         if (_model.IsCompared(structure))
         {
@@ -174,18 +156,13 @@ internal sealed class MessageEmitter
 
         EmitCodec(fields, live, null);
         _errors.Emit("internal void CollectErrors", fields);
-        if (isRecycled)
-        {
-            _recycling.Emit(fields);
-        }
-
         bool inArray = AllFields().Any(f => f.Type.StructName == structure.Name && f.Type.IsArray);
         bool single = AllFields().Any(f => f.Type.StructName == structure.Name && !f.Type.IsArray && (f.Tag is not null || !f.NullableVersions.IsEmpty));
         if (single || inArray)
         {
             _code.Line();
             _code.Open($"internal static {name} Read(ref MessageReader reader, short version)");
-            _code.Line($"{name} value = {_recycling.NewElement(structure)};");
+            _code.Line($"{name} value = new();");
             _code.Line("value.Decode(ref reader, version);");
             _code.Line("return value;");
             _code.Close();

@@ -1,4 +1,3 @@
-using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Threading;
@@ -101,7 +100,6 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     /// <summary>
     /// Returns the next request, or null if there is nothing to fetch. <paramref name="delayMsOf"/> returns how much longer a suspended partition has to wait.
     /// A fetch tells the leader that the records below its offset are stored, so it leaves out the partitions for which <paramref name="isFlushing"/> is true.
-    /// The caller owns the request, and may return it to the <see cref="Spares"/>.
     /// </summary>
     public FetchRequest? Next(long nowMs, Func<FollowedPartition, long>? delayMsOf = null, Func<FollowedPartition, bool>? isFlushing = null)
     {
@@ -141,13 +139,15 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             named = [.. named.OrderBy(static partition => partition.LastMove)];
         }
 
-        var request = Spares.Take<FetchRequest>();
-        request.ReplicaState = new() { ReplicaId = options.BrokerId, ReplicaEpoch = options.BrokerEpoch() };
-        request.MaxWaitMs = _lastFlushCheckMs > nowMs && NextDueMs is { } next ? (int)Math.Min(options.MaxWaitMs, next - nowMs) : options.MaxWaitMs;
-        request.MinBytes = options.MinBytes;
-        request.MaxBytes = options.MaxBytes;
-        request.SessionId = _sessionId;
-        request.SessionEpoch = _sessionEpoch;
+        var request = new FetchRequest
+        {
+            ReplicaState = new() { ReplicaId = options.BrokerId, ReplicaEpoch = options.BrokerEpoch() },
+            MaxWaitMs = _lastFlushCheckMs > nowMs && NextDueMs is { } next ? (int)Math.Min(options.MaxWaitMs, next - nowMs) : options.MaxWaitMs,
+            MinBytes = options.MinBytes,
+            MaxBytes = options.MaxBytes,
+            SessionId = _sessionId,
+            SessionEpoch = _sessionEpoch,
+        };
         AskInOrder(named, request.Topics);
         if (!isFull && _forgotten.Count > 0)
         {
@@ -276,25 +276,21 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         {
             if (topics is not [.., var last] || last.TopicId != partition.TopicId)
             {
-                last = Spares.Take<FetchRequest.FetchTopic>();
-                last.TopicId = partition.TopicId;
-                topics.Add(last);
+                topics.Add(last = new() { TopicId = partition.TopicId });
             }
 
             last.Partitions.Add(Ask(partition));
         }
     }
 
-    private FetchRequest.FetchPartition Ask(FollowedPartition partition)
+    private FetchRequest.FetchPartition Ask(FollowedPartition partition) => new()
     {
-        var asked = Spares.Take<FetchRequest.FetchPartition>();
-        asked.Partition = partition.Index;
-        asked.CurrentLeaderEpoch = partition.LeaderEpoch;
-        asked.FetchOffset = partition.Offset;
-        asked.LastFetchedEpoch = partition.LastEpoch;
-        asked.LogStartOffset = partition.LogStart;
-        asked.PartitionMaxBytes = options.PartitionMaxBytes;
-        asked.UnknownTaggedFields = partition.Deletion?.ToFields();
-        return asked;
-    }
+        Partition = partition.Index,
+        CurrentLeaderEpoch = partition.LeaderEpoch,
+        FetchOffset = partition.Offset,
+        LastFetchedEpoch = partition.LastEpoch,
+        LogStartOffset = partition.LogStart,
+        PartitionMaxBytes = options.PartitionMaxBytes,
+        UnknownTaggedFields = partition.Deletion?.ToFields(),
+    };
 }

@@ -1,7 +1,6 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
 using Barnabas.Client.Clusters;
-using Barnabas.Memory;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Diagnostics;
@@ -228,7 +227,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
                 request.MaxWaitMs = Math.Min(request.MaxWaitMs, maxWaitMs);
                 using var answer = await _link.AskAsync(ApiKey.Fetch, version => InVersion(request, version), _stopping.Token, isDirect: true).ConfigureAwait(false);
-                Spares.Return(request);
                 EndSilence();
                 await TakeAsync(answer.Response).ConfigureAwait(false);
             }

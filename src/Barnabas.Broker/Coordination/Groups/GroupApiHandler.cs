@@ -27,7 +27,7 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
 
         // The parameter would otherwise keep the frame alive while the request waits.
         body = body.ToArray();
-        var request = RequestBody.DecodeInto(new TRequest(), body, context);
+        var request = RequestBody.Decode<TRequest>(body, context);
         context.ReleaseBody();
         if (context.Authorizer is not null && Authorize(context, request) is { } refusal)
         {

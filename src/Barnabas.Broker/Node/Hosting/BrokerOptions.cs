@@ -97,9 +97,6 @@ public sealed record BrokerOptions
     /// <summary>Called once for every handler at start, so that tests can observe or replace it.</summary>
     public Func<IApiHandler, IApiHandler> Decorate { get; init; } = static handler => handler;
 
-    /// <summary>Whether the handlers from <see cref="Decorate"/> call <see cref="RequestContext.KeepResponse"/> for each response that they keep.</summary>
-    internal bool DecoratorsAllowReuse { get; init; }
-
     /// <summary>
     /// Seed of every random choice in the broker (ids, jitter, placement). Each start on the same directories needs a new seed, because the broker's
     /// incarnation id also depends on it and must be new.

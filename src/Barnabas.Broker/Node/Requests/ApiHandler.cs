@@ -19,7 +19,7 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
 
     public ValueTask<IResponse?> HandleAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        var request = RequestBody.DecodeInto(NewRequest(), body, context);
+        var request = RequestBody.Decode<TRequest>(body, context);
         if (context.Authorizer is not null && Authorize(context, request) is { } refusal)
         {
             return new(refusal);
@@ -50,9 +50,6 @@ public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
     /// <returns>The error response, or null to continue.</returns>
     private protected virtual TResponse? Authorize(RequestContext context, TRequest request) =>
         context.Authorizer!.IsSuperUser(context.Connection) ? null : throw new ConnectionRefusedException("only super users may send this request");
-
-    /// <summary>The empty message into which a body is decoded.</summary>
-    private protected virtual TRequest NewRequest() => new();
 
     private async ValueTask<TResponse?> OffloadAnswerAsync(RequestContext context, TRequest request) =>
         await (await context.Offload(() => AnswerAsync(context, request)).ConfigureAwait(false)).ConfigureAwait(false);

@@ -16,21 +16,21 @@ internal static class RequestBody
     /// <exception cref="MemoryLimitException">The <paramref name="meter"/> has no room for the parsed request.</exception>
     /// <exception cref="ProtocolException">The request is malformed, or exceeds the <see cref="StringLimit"/> or the <see cref="ElementLimit"/>.</exception>
     public static TRequest Decode<TRequest>(ReadOnlyMemory<byte> body, short version, IMemoryMeter? meter = null)
-        where TRequest : class, IRequest, new() => Fill(new TRequest(), body, version, meter, names: null);
+        where TRequest : class, IRequest, new() => Decode<TRequest>(body, version, meter, names: null);
 
-    /// <summary>Decodes into an empty request, with the memory and the recent names of its connection.</summary>
-    /// <inheritdoc cref="Decode"/>
-    public static TRequest DecodeInto<TRequest>(TRequest request, ReadOnlyMemory<byte> body, RequestContext context)
-        where TRequest : class, IRequest =>
-        Fill(request, body, context.ApiVersion, context.Memory, IsRoutine(request.ApiKey) ? context.Connection.Names : null);
+    /// <summary>Decodes with the memory and the recent names of the request's connection.</summary>
+    public static TRequest Decode<TRequest>(ReadOnlyMemory<byte> body, RequestContext context)
+        where TRequest : class, IRequest, new() =>
+        Decode<TRequest>(body, context.ApiVersion, context.Memory, IsRoutine(context.ApiKey) ? context.Connection.Names : null);
 
     /// <summary>Clients repeat these requests. The strings of other requests are not worth keeping, and may be secrets.</summary>
     private static bool IsRoutine(ApiKey key) =>
         key is ApiKey.Produce or ApiKey.Fetch or ApiKey.Heartbeat or ApiKey.ConsumerGroupHeartbeat or ApiKey.OffsetCommit;
 
-    private static TRequest Fill<TRequest>(TRequest request, ReadOnlyMemory<byte> body, short version, IMemoryMeter? meter, RecentNames? names)
-        where TRequest : class, IRequest
+    private static TRequest Decode<TRequest>(ReadOnlyMemory<byte> body, short version, IMemoryMeter? meter, RecentNames? names)
+        where TRequest : class, IRequest, new()
     {
+        var request = new TRequest();
         bool listsReplicas = request.ApiKey is ApiKey.LeaderAndIsr or ApiKey.UpdateMetadata or ApiKey.AlterPartition;
         var reader = new MessageReader(body)
         {

@@ -1,9 +1,6 @@
 using Barnabas.Broker.Quotas;
-using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Apis;
-using Barnabas.Protocol.Messages;
-using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Broker.Requests;
@@ -12,7 +9,6 @@ namespace Barnabas.Broker.Requests;
 public sealed partial class RequestContext
 {
     private readonly InboundRequest? _origin;
-    private IResponse? _recycled;
 
     internal RequestContext(
         ApiKey apiKey,
@@ -88,34 +84,6 @@ public sealed partial class RequestContext
 
     /// <inheritdoc cref="InboundRequest.LeaveQueue"/>
     internal void LeaveQueue() => _origin?.LeaveQueue();
-
-    /// <summary>Returns an empty response from the <see cref="Spares"/>. Nobody may keep it or its parts after it has been encoded.</summary>
-    internal TResponse TakeResponse<TResponse>()
-        where TResponse : class, IResponse, IRecyclable, new()
-    {
-        TResponse response = Spares.Take<TResponse>();
-        _recycled = response;
-        return response;
-    }
-
-    /// <summary>Makes the response an ordinary object. Call it before passing the response to code that may keep it.</summary>
-    internal void KeepResponse() => _recycled = null;
-
-    /// <summary>Returns the response of <see cref="TakeResponse"/> to the spares, if there is one.</summary>
-    internal void ReturnResponse()
-    {
-        switch (_recycled)
-        {
-            case ProduceResponse produced:
-                Spares.Return(produced);
-                break;
-            case FetchResponse fetched:
-                Spares.Return(fetched);
-                break;
-        }
-
-        _recycled = null;
-    }
 
     /// <summary>The threads for <see cref="Offload"/>.</summary>
     internal DiskThreads Threads { get; init; }

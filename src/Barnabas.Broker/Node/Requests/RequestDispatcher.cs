@@ -117,7 +117,6 @@ public sealed partial class RequestDispatcher : IRequestProcessor
 
         if (response is null)
         {
-            context.ReturnResponse();
             request.CompleteWithoutResponse();
             return;
         }
@@ -134,7 +133,6 @@ public sealed partial class RequestDispatcher : IRequestProcessor
         }
 
         response.Encode(writer, context.ApiVersion);
-        context.ReturnResponse();
         request.Complete(writer);
     }
 

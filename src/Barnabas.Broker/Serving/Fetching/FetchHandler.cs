@@ -56,17 +56,8 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
     /// <summary>Followers need CLUSTER_ACTION, consumers READ on each topic: see <see cref="FetchRights"/>.</summary>
     private protected override FetchResponse? Authorize(RequestContext context, FetchRequest request) => null;
 
-    private protected override FetchRequest NewRequest() => Spares.Take<FetchRequest>();
-
-    protected override ValueTask<FetchResponse?> AnswerAsync(RequestContext context, FetchRequest request)
-    {
-        var answer = BeginAsync(context, request);
-        Spares.Return(request);
-        return answer;
-    }
-
     /// <summary>Copies all that the poll needs out of the request.</summary>
-    private ValueTask<FetchResponse?> BeginAsync(RequestContext context, FetchRequest request)
+    protected override ValueTask<FetchResponse?> AnswerAsync(RequestContext context, FetchRequest request)
     {
         short version = context.ApiVersion;
         bool claimsToFollow = ReplicaIdOf(request, version) >= 0;
@@ -126,7 +117,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
     {
         long began = _time.GetTimestamp();
         bool isExpired = limit <= TimeSpan.Zero;
-        var lists = Spares.Take<FetchLists>();
+        var lists = new FetchLists();
         try
         {
             while (true)
@@ -178,7 +169,6 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
         finally
         {
             fetch.End();
-            Spares.Return(lists);
         }
     }
 
@@ -198,8 +188,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
 
     private FetchResponse Conclude(RequestContext context, FetchContext fetch, List<(FetchedPartition Partition, FetchPartitionResult Result)> results)
     {
-        var response = context.TakeResponse<FetchResponse>();
-        response.SessionId = fetch.Conclude(results);
+        var response = new FetchResponse { SessionId = fetch.Conclude(results) };
         FetchResponse.FetchableTopicResponse? topic = null;
         foreach (var (partition, result) in results)
         {
@@ -210,9 +199,7 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
 
             if (topic is null || topic.TopicId != partition.Key.TopicId || topic.Topic != (partition.Key.Topic ?? ""))
             {
-                topic = Spares.Take<FetchResponse.FetchableTopicResponse>();
-                topic.Topic = partition.Key.Topic ?? "";
-                topic.TopicId = partition.Key.TopicId;
+                topic = new() { Topic = partition.Key.Topic ?? "", TopicId = partition.Key.TopicId };
                 response.Responses.Add(topic);
             }
 
@@ -228,14 +215,16 @@ public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchRespons
 
     private static FetchResponse.PartitionData ToMessage(FetchedPartition partition, FetchPartitionResult result)
     {
-        var data = Spares.Take<FetchResponse.PartitionData>();
-        data.PartitionIndex = partition.Key.Partition;
-        data.ErrorCode = result.Error;
-        data.HighWatermark = result.HighWatermark;
-        data.LastStableOffset = result.LastStableOffset;
-        data.LogStartOffset = result.LogStartOffset;
-        data.AbortedTransactions = result.AbortedTransactions;
-        data.Records = result.Records;
+        var data = new FetchResponse.PartitionData
+        {
+            PartitionIndex = partition.Key.Partition,
+            ErrorCode = result.Error,
+            HighWatermark = result.HighWatermark,
+            LastStableOffset = result.LastStableOffset,
+            LogStartOffset = result.LogStartOffset,
+            AbortedTransactions = result.AbortedTransactions,
+            Records = result.Records,
+        };
         if (result.PreferredReplica is { } preferred)
         {
             data.PreferredReadReplica = preferred;

@@ -1,11 +1,9 @@
-using Barnabas.Memory;
-
 namespace Barnabas.Broker.Fetching;
 
 /// <summary>The lists in which a fetch reads its partitions. Owned by the request from its first read until its response is built.</summary>
-internal sealed class FetchLists : IRecyclable
+internal sealed class FetchLists
 {
-    private static readonly FetchedPartition Poisoned = new(FetchKey.ByName(Spares.PoisonText, 0));
+    private const int MaxKeptCapacity = 64;
 
     /// <summary>The partitions of the current read.</summary>
     public List<FetchedPartition> Due { get; } = [];
@@ -15,8 +13,6 @@ internal sealed class FetchLists : IRecyclable
 
     /// <summary>The latest result of every partition, if the response has to list them all.</summary>
     public List<(FetchedPartition Partition, FetchPartitionResult Result)> All { get; private set; } = [];
-
-    public bool IsPoisoned => Due is [var only] && only == Poisoned && Read.Count == 0 && All.Count == 0;
 
     /// <summary>Moves the results of the current read to <see cref="All"/>. The first read must have had all partitions.</summary>
     public void KeepRead()
@@ -36,15 +32,16 @@ internal sealed class FetchLists : IRecyclable
     /// <summary>Call it before a wait, which must not keep the lists of a large read.</summary>
     public void EndRead()
     {
-        Spares.Empty(Due);
-        Spares.Empty(Read);
+        Empty(Due);
+        Empty(Read);
     }
 
-    public void Reset()
+    private static void Empty<T>(List<T> list)
     {
-        EndRead();
-        Spares.Empty(All);
+        list.Clear();
+        if (list.Capacity > MaxKeptCapacity)
+        {
+            list.Capacity = 0;
+        }
     }
-
-    public void Poison() => Due.Add(Poisoned);
 }

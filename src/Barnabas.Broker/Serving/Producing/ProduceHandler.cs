@@ -5,7 +5,6 @@ using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Transactions;
-using Barnabas.Memory;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
@@ -67,8 +66,6 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     /// <inheritdoc cref="ProducerMemory.HasRoom"/>
     internal delegate bool HasRoomForProducer(Partition partition, long producerId);
 
-    private protected override ProduceRequest NewRequest() => Spares.Take<ProduceRequest>();
-
     /// <summary>Also needs WRITE on each topic: see <see cref="TakeRefused"/>.</summary>
     private protected override ProduceResponse? Authorize(RequestContext context, ProduceRequest request) =>
         request.TransactionalId is { } id && IsTransactional(request) && !context.May(Right.WriteTransactionalId, id)
@@ -78,7 +75,9 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     protected override ValueTask<ProduceResponse?> AnswerAsync(RequestContext context, ProduceRequest request)
     {
         context.Connection.HasProduced = true;
-        return context.Authorizer is not null && TakeRefused(context, request) is { } refused ? ProduceRestAsync(context, request, refused) : ProduceAsync(context, request);
+        return context.Authorizer is not null && TakeRefused(context, request) is { } refused
+            ? AddRefusedAsync(context, request.Acks, ProduceAsync(context, request), refused)
+            : ProduceAsync(context, request);
     }
 
     /// <summary>Removes the topics that the client may not write to from the request, and returns their errors; null if there are none.</summary>
@@ -108,15 +107,15 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         return refused;
     }
 
-    private async ValueTask<ProduceResponse?> ProduceRestAsync(RequestContext context, ProduceRequest request, List<ProduceResponse.TopicProduceResponse> refused)
+    /// <summary>Like <see cref="AnswerAfterAsync"/>, it must not have the request.</summary>
+    private async ValueTask<ProduceResponse?> AddRefusedAsync(
+        RequestContext context, short acks, ValueTask<ProduceResponse?> producing, List<ProduceResponse.TopicProduceResponse> refused)
     {
-        short acks = request.Acks;
-        var response = await ProduceAsync(context, request).ConfigureAwait(false) ?? new();
+        var response = await producing.ConfigureAwait(false) ?? new();
         response.Responses.AddRange(refused);
         return Answer(context, acks, response);
     }
 
-    /// <summary>Takes over the request, which the caller must not use again.</summary>
     private ValueTask<ProduceResponse?> ProduceAsync(RequestContext context, ProduceRequest request)
     {
         short acks = request.Acks;
@@ -137,7 +136,6 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
         }
 
         var appended = AppendAll(context, request, Turn.AtOnce, admission, found);
-        Spares.Return(request);
         return appended.IsComplete
             ? new(Answer(context, acks, appended.Response))
             : AnswerAfterAsync(context, acks, timeoutMs, new ValueTask<ProducedBatches>(appended));
@@ -290,17 +288,15 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
     private ProducedBatches AppendAll(
         RequestContext context, ProduceRequest request, Turn turn, Admission admission, ReadOnlySpan<Partition?> found)
     {
-        var produced = new ProducedBatches(context.TakeResponse<ProduceResponse>());
-        produced.Response.Responses.EnsureCapacity(request.TopicData.Count);
+        var produced = new ProducedBatches();
+        produced.Response.Responses.Capacity = request.TopicData.Count;
         var pass = new Pass(context, request, admission, turn, produced);
         var transaction = CheckTransaction(request);
         int position = 0;
         foreach (var topic in request.TopicData)
         {
-            var topicResponse = Spares.Take<ProduceResponse.TopicProduceResponse>();
-            topicResponse.Name = topic.Name;
-            topicResponse.TopicId = topic.TopicId;
-            topicResponse.PartitionResponses.EnsureCapacity(topic.PartitionData.Count);
+            var topicResponse = new ProduceResponse.TopicProduceResponse { Name = topic.Name, TopicId = topic.TopicId };
+            topicResponse.PartitionResponses.Capacity = topic.PartitionData.Count;
             foreach (var data in topic.PartitionData)
             {
                 var partition = position < found.Length ? found[position++] : null;
@@ -404,8 +400,7 @@ public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceR
             return Refused(data.Index, ErrorCode.None);
         }
 
-        var answer = Spares.Take<ProduceResponse.PartitionProduceResponse>();
-        answer.Index = data.Index;
+        var answer = new ProduceResponse.PartitionProduceResponse { Index = data.Index };
         if (partition.SchemaRules is not null && !batches.IsEmpty && ValidatedBatches.RefusalOf(admission.Validated, data, partition) is { } invalid)
         {
             produced.Refuse(answer, partition, invalid);

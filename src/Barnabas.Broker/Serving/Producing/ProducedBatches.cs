@@ -12,7 +12,7 @@ namespace Barnabas.Broker.Producing;
 /// The response to one produce request while it is being built: appends may still be waiting for the disk and, with acks=all, for the followers. Owned by the
 /// request; each append fills in its own part.
 /// </summary>
-internal sealed class ProducedBatches(ProduceResponse response)
+internal sealed class ProducedBatches
 {
     private const long UnknownOffset = -1;
 
@@ -21,7 +21,7 @@ internal sealed class ProducedBatches(ProduceResponse response)
     private List<Replicated>? _replicated;
     private long _recordErrors;
 
-    public ProduceResponse Response { get; } = response;
+    public ProduceResponse Response { get; } = new();
 
     /// <summary>Whether nothing has to be waited for.</summary>
     public bool IsComplete => _unfinished is null && _replicated is null;

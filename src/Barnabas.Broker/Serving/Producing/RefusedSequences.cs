@@ -99,7 +99,7 @@ internal sealed class RefusedSequences(MemoryBudget memory)
         return bytes <= notes.Lease.Bytes || notes.Lease.TryResize(bytes);
     }
 
-    /// <summary>Refers to no part of the request, which is reused while the batch waits for a disk.</summary>
+    /// <summary>Refers to no part of the request, whose records would keep the frame alive.</summary>
     public readonly record struct Batch(string Topic, Guid TopicId, int Partition, long ProducerId, short Epoch, int Sequence)
     {
         /// <summary>The topic is hashed, because one that does not exist may have a name of any length.</summary>

@@ -2,7 +2,6 @@
 // From protocol/api/Fetch.kafka by tools/Barnabas.Protocol.Generator.
 #nullable enable
 
-using Barnabas.Memory;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -11,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Request of Fetch (API key 1), versions 0 to 18.</summary>
-public sealed class FetchRequest : IRequest<FetchResponse>, IRecyclable, IMessageType<FetchRequest>
+public sealed class FetchRequest : IRequest<FetchResponse>, IMessageType<FetchRequest>
 {
     public static ApiKey Key => ApiKey.Fetch;
 
@@ -202,38 +201,6 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IRecyclable, IMessag
         }
     }
 
-    bool IRecyclable.IsPoisoned => ClusterId == Spares.PoisonText && ReplicaId == unchecked((int)Spares.PoisonNumber) && MaxWaitMs == unchecked((int)Spares.PoisonNumber) && MinBytes == unchecked((int)Spares.PoisonNumber) && MaxBytes == unchecked((int)Spares.PoisonNumber) && IsolationLevel == unchecked((sbyte)Spares.PoisonNumber) && SessionId == unchecked((int)Spares.PoisonNumber) && SessionEpoch == unchecked((int)Spares.PoisonNumber) && RackId == Spares.PoisonText && Topics.Count == 0 && ForgottenTopicsData.Count == 0;
-
-    void IRecyclable.Reset()
-    {
-        ClusterId = default;
-        ReplicaId = -1;
-        _replicaState = null;
-        MaxWaitMs = default;
-        MinBytes = default;
-        MaxBytes = 0x7fffffff;
-        IsolationLevel = default;
-        SessionId = default;
-        SessionEpoch = -1;
-        Spares.ReturnAll(Topics);
-        Spares.ReturnAll(ForgottenTopicsData);
-        RackId = "";
-        UnknownTaggedFields = null;
-    }
-
-    void IRecyclable.Poison()
-    {
-        ClusterId = Spares.PoisonText;
-        ReplicaId = unchecked((int)Spares.PoisonNumber);
-        MaxWaitMs = unchecked((int)Spares.PoisonNumber);
-        MinBytes = unchecked((int)Spares.PoisonNumber);
-        MaxBytes = unchecked((int)Spares.PoisonNumber);
-        IsolationLevel = unchecked((sbyte)Spares.PoisonNumber);
-        SessionId = unchecked((int)Spares.PoisonNumber);
-        SessionEpoch = unchecked((int)Spares.PoisonNumber);
-        RackId = Spares.PoisonText;
-    }
-
     public sealed class ReplicaStateData : IMessage
     {
         public int ReplicaId { get; set; } = -1;
@@ -266,7 +233,7 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IRecyclable, IMessag
         }
     }
 
-    public sealed class FetchTopic : IMessage, IRecyclable
+    public sealed class FetchTopic : IMessage
     {
         /// <summary>Versions 0-12.</summary>
         public string Topic { get; set; } = "";
@@ -318,24 +285,9 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IRecyclable, IMessag
             }
         }
 
-        bool IRecyclable.IsPoisoned => Topic == Spares.PoisonText && Partitions.Count == 0;
-
-        void IRecyclable.Reset()
-        {
-            Topic = "";
-            TopicId = default;
-            Spares.ReturnAll(Partitions);
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            Topic = Spares.PoisonText;
-        }
-
         internal static FetchTopic Read(ref MessageReader reader, short version)
         {
-            FetchTopic value = Spares.Take<FetchTopic>();
+            FetchTopic value = new();
             value.Decode(ref reader, version);
             return value;
         }
@@ -357,7 +309,7 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IRecyclable, IMessag
         }
     }
 
-    public sealed class FetchPartition : IMessage, IRecyclable
+    public sealed class FetchPartition : IMessage
     {
         public int Partition { get; set; }
 
@@ -474,35 +426,9 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IRecyclable, IMessag
             }
         }
 
-        bool IRecyclable.IsPoisoned => Partition == unchecked((int)Spares.PoisonNumber) && CurrentLeaderEpoch == unchecked((int)Spares.PoisonNumber) && FetchOffset == unchecked((long)Spares.PoisonNumber) && LastFetchedEpoch == unchecked((int)Spares.PoisonNumber) && LogStartOffset == unchecked((long)Spares.PoisonNumber) && PartitionMaxBytes == unchecked((int)Spares.PoisonNumber) && HighWatermark == unchecked((long)Spares.PoisonNumber);
-
-        void IRecyclable.Reset()
-        {
-            Partition = default;
-            CurrentLeaderEpoch = -1;
-            FetchOffset = default;
-            LastFetchedEpoch = -1;
-            LogStartOffset = -1;
-            PartitionMaxBytes = default;
-            ReplicaDirectoryId = default;
-            HighWatermark = 9223372036854775807;
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            Partition = unchecked((int)Spares.PoisonNumber);
-            CurrentLeaderEpoch = unchecked((int)Spares.PoisonNumber);
-            FetchOffset = unchecked((long)Spares.PoisonNumber);
-            LastFetchedEpoch = unchecked((int)Spares.PoisonNumber);
-            LogStartOffset = unchecked((long)Spares.PoisonNumber);
-            PartitionMaxBytes = unchecked((int)Spares.PoisonNumber);
-            HighWatermark = unchecked((long)Spares.PoisonNumber);
-        }
-
         internal static FetchPartition Read(ref MessageReader reader, short version)
         {
-            FetchPartition value = Spares.Take<FetchPartition>();
+            FetchPartition value = new();
             value.Decode(ref reader, version);
             return value;
         }
@@ -524,7 +450,7 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IRecyclable, IMessag
         }
     }
 
-    public sealed class ForgottenTopic : IMessage, IRecyclable
+    public sealed class ForgottenTopic : IMessage
     {
         /// <summary>Versions 7-12.</summary>
         public string Topic { get; set; } = "";
@@ -576,24 +502,9 @@ public sealed class FetchRequest : IRequest<FetchResponse>, IRecyclable, IMessag
             }
         }
 
-        bool IRecyclable.IsPoisoned => Topic == Spares.PoisonText && Partitions.Count == 0;
-
-        void IRecyclable.Reset()
-        {
-            Topic = "";
-            TopicId = default;
-            Spares.Empty(Partitions);
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            Topic = Spares.PoisonText;
-        }
-
         internal static ForgottenTopic Read(ref MessageReader reader, short version)
         {
-            ForgottenTopic value = Spares.Take<ForgottenTopic>();
+            ForgottenTopic value = new();
             value.Decode(ref reader, version);
             return value;
         }

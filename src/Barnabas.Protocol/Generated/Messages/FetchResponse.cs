@@ -2,7 +2,6 @@
 // From protocol/api/Fetch.kafka by tools/Barnabas.Protocol.Generator.
 #nullable enable
 
-using Barnabas.Memory;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -11,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of Fetch (API key 1), versions 0 to 18.</summary>
-public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSource, IRecyclable, IMessageType<FetchResponse>
+public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<FetchResponse>
 {
     public static ApiKey Key => ApiKey.Fetch;
 
@@ -141,26 +140,7 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSou
         }
     }
 
-    bool IRecyclable.IsPoisoned => ThrottleTimeMs == unchecked((int)Spares.PoisonNumber) && ErrorCode == unchecked((ErrorCode)Spares.PoisonNumber) && SessionId == unchecked((int)Spares.PoisonNumber) && Responses.Count == 0 && NodeEndpoints.Count == 0;
-
-    void IRecyclable.Reset()
-    {
-        ThrottleTimeMs = default;
-        ErrorCode = default;
-        SessionId = default;
-        Spares.ReturnAll(Responses);
-        Spares.Empty(NodeEndpoints);
-        UnknownTaggedFields = null;
-    }
-
-    void IRecyclable.Poison()
-    {
-        ThrottleTimeMs = unchecked((int)Spares.PoisonNumber);
-        ErrorCode = unchecked((ErrorCode)Spares.PoisonNumber);
-        SessionId = unchecked((int)Spares.PoisonNumber);
-    }
-
-    public sealed class FetchableTopicResponse : IMessage, IRecyclable
+    public sealed class FetchableTopicResponse : IMessage
     {
         /// <summary>Versions 0-12.</summary>
         public string Topic { get; set; } = "";
@@ -220,21 +200,6 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSou
             }
         }
 
-        bool IRecyclable.IsPoisoned => Topic == Spares.PoisonText && Partitions.Count == 0;
-
-        void IRecyclable.Reset()
-        {
-            Topic = "";
-            TopicId = default;
-            Spares.ReturnAll(Partitions);
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            Topic = Spares.PoisonText;
-        }
-
         internal static FetchableTopicResponse Read(ref MessageReader reader, short version)
         {
             FetchableTopicResponse value = new();
@@ -259,7 +224,7 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSou
         }
     }
 
-    public sealed class PartitionData : IMessage, IRecyclable
+    public sealed class PartitionData : IMessage
     {
         private EpochEndOffset? _divergingEpoch;
 
@@ -430,34 +395,6 @@ public sealed class FetchResponse : IThrottledResponse, IThrottleable, IErrorSou
             {
                 (errors ??= []).Add(ErrorCode);
             }
-        }
-
-        bool IRecyclable.IsPoisoned => PartitionIndex == unchecked((int)Spares.PoisonNumber) && ErrorCode == unchecked((ErrorCode)Spares.PoisonNumber) && HighWatermark == unchecked((long)Spares.PoisonNumber) && LastStableOffset == unchecked((long)Spares.PoisonNumber) && LogStartOffset == unchecked((long)Spares.PoisonNumber) && PreferredReadReplica == unchecked((int)Spares.PoisonNumber);
-
-        void IRecyclable.Reset()
-        {
-            PartitionIndex = default;
-            ErrorCode = default;
-            HighWatermark = default;
-            LastStableOffset = -1;
-            LogStartOffset = -1;
-            _divergingEpoch = null;
-            _currentLeader = null;
-            _snapshotId = null;
-            AbortedTransactions = default;
-            PreferredReadReplica = -1;
-            Records = default;
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            PartitionIndex = unchecked((int)Spares.PoisonNumber);
-            ErrorCode = unchecked((ErrorCode)Spares.PoisonNumber);
-            HighWatermark = unchecked((long)Spares.PoisonNumber);
-            LastStableOffset = unchecked((long)Spares.PoisonNumber);
-            LogStartOffset = unchecked((long)Spares.PoisonNumber);
-            PreferredReadReplica = unchecked((int)Spares.PoisonNumber);
         }
 
         internal static PartitionData Read(ref MessageReader reader, short version)

@@ -2,7 +2,6 @@
 // From protocol/api/Produce.kafka by tools/Barnabas.Protocol.Generator.
 #nullable enable
 
-using Barnabas.Memory;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -11,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Request of Produce (API key 0), versions 0 to 13.</summary>
-public sealed class ProduceRequest : IRequest<ProduceResponse>, IRecyclable, IMessageType<ProduceRequest>
+public sealed class ProduceRequest : IRequest<ProduceResponse>, IMessageType<ProduceRequest>
 {
     public static ApiKey Key => ApiKey.Produce;
 
@@ -84,25 +83,7 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IRecyclable, IMe
         }
     }
 
-    bool IRecyclable.IsPoisoned => TransactionalId == Spares.PoisonText && Acks == unchecked((short)Spares.PoisonNumber) && TimeoutMs == unchecked((int)Spares.PoisonNumber) && TopicData.Count == 0;
-
-    void IRecyclable.Reset()
-    {
-        TransactionalId = default;
-        Acks = default;
-        TimeoutMs = default;
-        Spares.ReturnAll(TopicData);
-        UnknownTaggedFields = null;
-    }
-
-    void IRecyclable.Poison()
-    {
-        TransactionalId = Spares.PoisonText;
-        Acks = unchecked((short)Spares.PoisonNumber);
-        TimeoutMs = unchecked((int)Spares.PoisonNumber);
-    }
-
-    public sealed class TopicProduceData : IMessage, IRecyclable
+    public sealed class TopicProduceData : IMessage
     {
         /// <summary>Versions 0-12.</summary>
         public string Name { get; set; } = "";
@@ -154,24 +135,9 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IRecyclable, IMe
             }
         }
 
-        bool IRecyclable.IsPoisoned => Name == Spares.PoisonText && PartitionData.Count == 0;
-
-        void IRecyclable.Reset()
-        {
-            Name = "";
-            TopicId = default;
-            Spares.ReturnAll(PartitionData);
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            Name = Spares.PoisonText;
-        }
-
         internal static TopicProduceData Read(ref MessageReader reader, short version)
         {
-            TopicProduceData value = Spares.Take<TopicProduceData>();
+            TopicProduceData value = new();
             value.Decode(ref reader, version);
             return value;
         }
@@ -193,7 +159,7 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IRecyclable, IMe
         }
     }
 
-    public sealed class PartitionProduceData : IMessage, IRecyclable
+    public sealed class PartitionProduceData : IMessage
     {
         public int Index { get; set; }
 
@@ -227,23 +193,9 @@ public sealed class ProduceRequest : IRequest<ProduceResponse>, IRecyclable, IMe
             }
         }
 
-        bool IRecyclable.IsPoisoned => Index == unchecked((int)Spares.PoisonNumber);
-
-        void IRecyclable.Reset()
-        {
-            Index = default;
-            Records = default;
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            Index = unchecked((int)Spares.PoisonNumber);
-        }
-
         internal static PartitionProduceData Read(ref MessageReader reader, short version)
         {
-            PartitionProduceData value = Spares.Take<PartitionProduceData>();
+            PartitionProduceData value = new();
             value.Decode(ref reader, version);
             return value;
         }

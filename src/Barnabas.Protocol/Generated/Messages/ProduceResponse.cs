@@ -2,7 +2,6 @@
 // From protocol/api/Produce.kafka by tools/Barnabas.Protocol.Generator.
 #nullable enable
 
-using Barnabas.Memory;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -11,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>Response of Produce (API key 0), versions 0 to 13.</summary>
-public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorSource, IRecyclable, IMessageType<ProduceResponse>
+public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorSource, IMessageType<ProduceResponse>
 {
     public static ApiKey Key => ApiKey.Produce;
 
@@ -111,22 +110,7 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
         }
     }
 
-    bool IRecyclable.IsPoisoned => ThrottleTimeMs == unchecked((int)Spares.PoisonNumber) && Responses.Count == 0 && NodeEndpoints.Count == 0;
-
-    void IRecyclable.Reset()
-    {
-        Spares.ReturnAll(Responses);
-        ThrottleTimeMs = default;
-        Spares.Empty(NodeEndpoints);
-        UnknownTaggedFields = null;
-    }
-
-    void IRecyclable.Poison()
-    {
-        ThrottleTimeMs = unchecked((int)Spares.PoisonNumber);
-    }
-
-    public sealed class TopicProduceResponse : IMessage, IRecyclable
+    public sealed class TopicProduceResponse : IMessage
     {
         /// <summary>Versions 0-12.</summary>
         public string Name { get; set; } = "";
@@ -186,21 +170,6 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
             }
         }
 
-        bool IRecyclable.IsPoisoned => Name == Spares.PoisonText && PartitionResponses.Count == 0;
-
-        void IRecyclable.Reset()
-        {
-            Name = "";
-            TopicId = default;
-            Spares.ReturnAll(PartitionResponses);
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            Name = Spares.PoisonText;
-        }
-
         internal static TopicProduceResponse Read(ref MessageReader reader, short version)
         {
             TopicProduceResponse value = new();
@@ -225,7 +194,7 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
         }
     }
 
-    public sealed class PartitionProduceResponse : IMessage, IRecyclable
+    public sealed class PartitionProduceResponse : IMessage
     {
         private LeaderIdAndEpoch? _currentLeader;
 
@@ -348,31 +317,6 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
             }
         }
 
-        bool IRecyclable.IsPoisoned => Index == unchecked((int)Spares.PoisonNumber) && ErrorCode == unchecked((ErrorCode)Spares.PoisonNumber) && BaseOffset == unchecked((long)Spares.PoisonNumber) && LogAppendTimeMs == unchecked((long)Spares.PoisonNumber) && LogStartOffset == unchecked((long)Spares.PoisonNumber) && ErrorMessage == Spares.PoisonText && RecordErrors.Count == 0;
-
-        void IRecyclable.Reset()
-        {
-            Index = default;
-            ErrorCode = default;
-            BaseOffset = default;
-            LogAppendTimeMs = -1;
-            LogStartOffset = -1;
-            Spares.ReturnAll(RecordErrors);
-            ErrorMessage = default;
-            _currentLeader = null;
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            Index = unchecked((int)Spares.PoisonNumber);
-            ErrorCode = unchecked((ErrorCode)Spares.PoisonNumber);
-            BaseOffset = unchecked((long)Spares.PoisonNumber);
-            LogAppendTimeMs = unchecked((long)Spares.PoisonNumber);
-            LogStartOffset = unchecked((long)Spares.PoisonNumber);
-            ErrorMessage = Spares.PoisonText;
-        }
-
         internal static PartitionProduceResponse Read(ref MessageReader reader, short version)
         {
             PartitionProduceResponse value = new();
@@ -397,7 +341,7 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
         }
     }
 
-    public sealed class BatchIndexAndErrorMessage : IMessage, IRecyclable
+    public sealed class BatchIndexAndErrorMessage : IMessage
     {
         public int BatchIndex { get; set; }
 
@@ -429,21 +373,6 @@ public sealed class ProduceResponse : IThrottledResponse, IThrottleable, IErrorS
             {
                 ProtocolException.ThrowFieldNotInVersion(nameof(UnknownTaggedFields), version);
             }
-        }
-
-        bool IRecyclable.IsPoisoned => BatchIndex == unchecked((int)Spares.PoisonNumber) && BatchIndexErrorMessage == Spares.PoisonText;
-
-        void IRecyclable.Reset()
-        {
-            BatchIndex = default;
-            BatchIndexErrorMessage = default;
-            UnknownTaggedFields = null;
-        }
-
-        void IRecyclable.Poison()
-        {
-            BatchIndex = unchecked((int)Spares.PoisonNumber);
-            BatchIndexErrorMessage = Spares.PoisonText;
         }
 
         internal static BatchIndexAndErrorMessage Read(ref MessageReader reader, short version)
