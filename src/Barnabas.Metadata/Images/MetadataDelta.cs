@@ -83,6 +83,9 @@ public sealed class MetadataDelta(MetadataImage image)
         Scram?.Apply() ?? Image.Scram,
         DelegationTokens?.Apply() ?? Image.DelegationTokens);
 
+    /// <summary>Has the effect of replaying a topic's records from a snapshot, but shares its partitions instead of copying them.</summary>
+    internal void Create(TopicImage topic) => ChangeTopics().Create(TopicDelta.Creating(topic));
+
     private void Replay(RemoveTopicRecord record)
     {
         string name = ChangeTopics().Replay(record);

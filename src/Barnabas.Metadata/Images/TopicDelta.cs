@@ -33,6 +33,19 @@ public sealed class TopicDelta
 
     internal void Set(int id, PartitionRegistration partition) => _changes[id] = partition;
 
+    /// <summary>Lists all partitions of a topic as new.</summary>
+    internal static TopicDelta Creating(TopicImage topic)
+    {
+        var delta = new TopicDelta(topic.Name, topic.Id, null);
+        delta._changes.Capacity = topic.Partitions.Length;
+        for (int id = 0; id < topic.Partitions.Length; id++)
+        {
+            delta.Set(id, topic.Partitions[id]);
+        }
+
+        return delta;
+    }
+
     internal TopicImage Apply()
     {
         ReadOnlySpan<PartitionRegistration> before = Image is null ? [] : Image.Partitions.AsSpan();

@@ -24,10 +24,12 @@ public sealed class TopicsDelta(TopicsImage image)
     /// <summary>What the delta means for one broker's replicas.</summary>
     public LocalReplicaChanges LocalChanges(int brokerId) => LocalReplicaChanges.Of(this, brokerId);
 
-    internal void Replay(TopicRecord record)
+    internal void Replay(TopicRecord record) => Create(new TopicDelta(record.Name, record.TopicId, null));
+
+    internal void Create(TopicDelta topic)
     {
-        _changed[record.TopicId] = new TopicDelta(record.Name, record.TopicId, null);
-        _createdByName[record.Name] = record.TopicId;
+        _changed[topic.Id] = topic;
+        _createdByName[topic.Name] = topic.Id;
     }
 
     internal void Replay(PartitionRecord record) =>

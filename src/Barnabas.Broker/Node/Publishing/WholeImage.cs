@@ -8,9 +8,14 @@ internal static class WholeImage
     public static MetadataChange AsChange(MetadataImage image)
     {
         var delta = new MetadataDelta(MetadataImage.Empty);
-        foreach (var record in ImageWriter.Write(image))
+        foreach (var record in ImageWriter.Write(image with { Topics = TopicsImage.Empty }))
         {
             delta.Replay(record.Message);
+        }
+
+        foreach (TopicImage topic in ImageDifference.TouchedTopics(TopicsImage.Empty, image.Topics))
+        {
+            delta.Create(topic);
         }
 
         return new(delta, image);

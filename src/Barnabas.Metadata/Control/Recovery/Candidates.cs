@@ -50,15 +50,44 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     /// </summary>
     public IEnumerable<int> Missing => AreAllLogsKnown ? [] : _partition.Replicas.Where(IsAwaited);
 
-    public bool IsAnyMissing => !AreAllLogsKnown && _partition.Replicas.Any(IsAwaited);
+    public bool IsAnyMissing => !HasAllLogs && !AreAllLogsKnown && _partition.Replicas.Any(IsAwaited);
 
-    private bool AreAllLogsKnown => HasLog(LastLeader) && _partition.Replicas.All(replica => HasLog(replica) || IsCovered(replica));
+    private bool HasAllLogs
+    {
+        get
+        {
+            foreach (int replica in _partition.Replicas)
+            {
+                if (!HasLog(replica))
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        }
+    }
+
+    private bool AreAllLogsKnown =>
+        HasLog(LastLeader) && (HasAllLogs || _partition.Replicas.All(replica => HasLog(replica) || IsCovered(replica)));
 
     /// <summary>Whether only a missing log directory or a forced election can give the partition a leader.</summary>
     public bool AreAllLost => BrokerToRestartOn(image.Cluster, _partition) is not null;
 
     /// <summary>The highest leader epoch in the reported logs, or a negative number if none has an epoch.</summary>
-    public int LastEpoch => _partition.Replicas.Where(HasLog).Select(replica => logOf(replica)!.LastEpoch).DefaultIfEmpty(-1).Max();
+    public int LastEpoch
+    {
+        get
+        {
+            int highest = -1;
+            foreach (int replica in _partition.Replicas)
+            {
+                highest = logOf(replica) is { IsReadable: true } log ? Math.Max(highest, log.LastEpoch) : highest;
+            }
+
+            return highest;
+        }
+    }
 
     public static string ForcedElection(string topic, int index) =>
         $"barnabas leader-election --bootstrap-server HOST:PORT --election-type unclean --topic {topic} --partition {index}";

@@ -38,7 +38,7 @@ internal sealed class LogSurvey(WaitingPartitions waiting)
             Revision++;
         }
 
-        if (reports is not [_, ..] || waiting.In(image).Count == 0)
+        if (reports is not [_, ..] || !waiting.HasAny(image))
         {
             return;
         }
@@ -57,7 +57,7 @@ internal sealed class LogSurvey(WaitingPartitions waiting)
     /// <summary>Returns the open questions for a reporter. An unreadable log is asked for again, because it may come back.</summary>
     public List<LogQuestion> QuestionsFor(MetadataImage image, int reporter)
     {
-        if (waiting.In(image).Count == 0)
+        if (!waiting.HasAny(image))
         {
             return [];
         }

@@ -40,7 +40,7 @@ internal sealed class RecoveryControl(
     public ControllerResult<BrokerHeartbeatResponse> AfterHeartbeat(
         MetadataImage image, int brokerId, ControllerResult<BrokerHeartbeatResponse> result, long nowMs)
     {
-        if (waiting.In(image).Count == 0)
+        if (!waiting.HasAny(image))
         {
             return result;
         }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Barnabas.Metadata.Control.Topics;
 using Barnabas.Metadata.Images;
 
@@ -10,9 +11,10 @@ namespace Barnabas.Metadata.Control.Recovery;
 internal sealed class WaitingPartitions
 {
     private readonly PartitionIndex _index;
-    private readonly Dictionary<(Guid TopicId, int Index), WaitingPartition> _waiting = [];
+    private readonly Dictionary<Guid, OfTopic> _topics = [];
     private readonly Dictionary<int, (long BrokerEpoch, List<WaitingPartition> Partitions)> _unreported = [];
     private readonly HashSet<int> _brokersWithNews = [];
+    private int _count;
     private List<WaitingPartition> _withNews = [];
     private (ClusterImage Cluster, ConfigurationsImage Configurations, FeaturesImage Features) _taken =
         (ClusterImage.Empty, ConfigurationsImage.Empty, FeaturesImage.Empty);
@@ -23,24 +25,28 @@ internal sealed class WaitingPartitions
         index.LeaderlessChanged += OnChanged;
     }
 
-    /// <summary>In no particular order.</summary>
-    public IReadOnlyCollection<WaitingPartition> In(MetadataImage image)
+    private IEnumerable<WaitingPartition> All => _topics.Values.SelectMany(static topic => topic.Partitions).OfType<WaitingPartition>();
+
+    public bool HasAny(MetadataImage image)
     {
         _index.Follow(image);
-        return _waiting.Values;
+        return _count > 0;
     }
+
+    /// <summary>In no particular order.</summary>
+    public IEnumerable<WaitingPartition> In(MetadataImage image) => HasAny(image) ? All : [];
 
     /// <summary>Looks among the partitions of the image that the index has last followed.</summary>
     public WaitingPartition? Find(Guid topicId, int index, int leaderEpoch) =>
-        _waiting.TryGetValue((topicId, index), out WaitingPartition? partition) && partition.LeaderEpoch == leaderEpoch ? partition : null;
+        Find(topicId, index) is { } partition && partition.LeaderEpoch == leaderEpoch ? partition : null;
 
     /// <summary>Forgets all reports and deadlines.</summary>
     public void Restart()
     {
         _unreported.Clear();
-        foreach (WaitingPartition old in _waiting.Values.ToArray())
+        foreach (WaitingPartition old in All.ToArray())
         {
-            old.End();
+            Remove(old);
             Add(new WaitingPartition(old.TopicId, old.Index, old.LeaderEpoch, old.Replicas));
         }
     }
@@ -73,15 +79,18 @@ internal sealed class WaitingPartitions
 
     public void AddNewsOfBroker(int brokerId) => _brokersWithNews.Add(brokerId);
 
-    public void AddNewsForAll() => AddNews(_waiting.Values);
+    public void AddNewsForAll() => AddNews(All);
 
     /// <summary>Returns the partitions whose state, brokers, settings or reports have changed since the last call.</summary>
     public List<WaitingPartition> TakeNews(MetadataImage image)
     {
-        if (In(image).Count > 0)
+        if (HasAny(image))
         {
             AddNewsOfSettings(image);
-            _brokersWithNews.UnionWith(ImageDifference.TouchedKeys(_taken.Cluster.Brokers, image.Cluster.Brokers));
+
+            // A preview and the replay of its records make equal registrations.
+            var touched = ImageDifference.TouchedKeys(_taken.Cluster.Brokers, image.Cluster.Brokers);
+            _brokersWithNews.UnionWith(touched.Where(id => _taken.Cluster.Broker(id) != image.Cluster.Broker(id)));
             foreach (int brokerId in _brokersWithNews)
             {
                 AddNews(On(image, brokerId));
@@ -89,7 +98,6 @@ internal sealed class WaitingPartitions
         }
         else
         {
-            _waiting.TrimExcess();
             _unreported.Clear();
         }
 
@@ -116,9 +124,10 @@ internal sealed class WaitingPartitions
             {
                 AddNewsForAll();
             }
-            else if (resource.Type == ConfigResourceType.Topic && image.Topics.Find(resource.Name) is { } topic)
+            else if (resource.Type == ConfigResourceType.Topic && image.Topics.Find(resource.Name) is { } topic
+                && _topics.TryGetValue(topic.Id, out OfTopic? ofTopic))
             {
-                AddNews(Among(Enumerable.Range(0, topic.Partitions.Length).Select(index => (topic, index))));
+                AddNews(ofTopic.Partitions.OfType<WaitingPartition>());
             }
         }
     }
@@ -131,18 +140,18 @@ internal sealed class WaitingPartitions
         }
     }
 
-    private IEnumerable<WaitingPartition> On(MetadataImage image, int brokerId) => Among(_index.LeaderlessOn(image, brokerId));
+    private IEnumerable<WaitingPartition> On(MetadataImage image, int brokerId) =>
+        _index.LeaderlessOn(image, brokerId).Select(one => Find(one.Topic.Id, one.Index)).OfType<WaitingPartition>();
 
-    private IEnumerable<WaitingPartition> Among(IEnumerable<(TopicImage Topic, int Index)> partitions) =>
-        partitions.Select(one => _waiting.GetValueOrDefault((one.Topic.Id, one.Index))).OfType<WaitingPartition>();
+    private WaitingPartition? Find(Guid topicId, int index) =>
+        _topics.TryGetValue(topicId, out OfTopic? topic) && (uint)index < (uint)topic.Partitions.Count ? topic.Partitions[index] : null;
 
     private void OnChanged(Guid topicId, int index, PartitionRegistration? partition)
     {
-        _waiting.TryGetValue((topicId, index), out WaitingPartition? old);
+        WaitingPartition? old = Find(topicId, index);
         if (partition is not { Leader: PartitionRegistration.NoLeader, Replicas.Length: > 1 })
         {
-            old?.End();
-            _waiting.Remove((topicId, index));
+            Remove(old);
             return;
         }
 
@@ -158,13 +167,38 @@ internal sealed class WaitingPartitions
             waiting.TakeOver(old);
         }
 
-        old?.End();
+        Remove(old);
         Add(waiting);
+    }
+
+    private void Remove(WaitingPartition? partition)
+    {
+        if (partition is null)
+        {
+            return;
+        }
+
+        partition.End();
+        _count--;
+        OfTopic topic = _topics[partition.TopicId];
+        topic.Partitions[partition.Index] = null;
+        if (--topic.Count == 0)
+        {
+            _topics.Remove(partition.TopicId);
+        }
     }
 
     private void Add(WaitingPartition partition)
     {
-        _waiting[(partition.TopicId, partition.Index)] = partition;
+        OfTopic topic = CollectionsMarshal.GetValueRefOrAddDefault(_topics, partition.TopicId, out _) ??= new OfTopic();
+        while (topic.Partitions.Count <= partition.Index)
+        {
+            topic.Partitions.Add(null);
+        }
+
+        topic.Partitions[partition.Index] = partition;
+        topic.Count++;
+        _count++;
         AddNews(partition);
         foreach (int replica in partition.Replicas)
         {
@@ -175,10 +209,18 @@ internal sealed class WaitingPartitions
 
             // The list of a broker that nobody asks any more must not grow for ever.
             open.Partitions.Add(partition);
-            if (open.Partitions.Count > 2 * _waiting.Count)
+            if (open.Partitions.Count > 2 * _count)
             {
                 _unreported.Remove(replica);
             }
         }
+    }
+
+    private sealed class OfTopic
+    {
+        /// <summary>By index. A partition that does not wait is null.</summary>
+        public List<WaitingPartition?> Partitions { get; } = [];
+
+        public int Count { get; set; }
     }
 }

@@ -10,7 +10,7 @@ namespace Barnabas.Metadata.Control.Topics;
 /// <param name="Replicas">All current replicas, starting with those that stay.</param>
 /// <param name="Adding">The replicas being added. Empty if no reassignment is in progress, or if it only removes replicas.</param>
 /// <param name="Removing">The replicas that are removed at the end.</param>
-internal sealed record Reassignment(ImmutableArray<int> Replicas, ImmutableArray<int> Adding, ImmutableArray<int> Removing)
+internal readonly record struct Reassignment(ImmutableArray<int> Replicas, ImmutableArray<int> Adding, ImmutableArray<int> Removing)
 {
     public static Reassignment Of(PartitionRegistration partition) => new(partition.Replicas, partition.AddingReplicas, partition.RemovingReplicas);
 
@@ -41,9 +41,10 @@ internal sealed record Reassignment(ImmutableArray<int> Replicas, ImmutableArray
     public bool IsComplete(ImmutableArray<int> isr)
     {
         ImmutableArray<int> target = Target;
+        ImmutableArray<int> removing = Removing;
         return IsUnderWay
             && (Removing.IsEmpty || target.Any(isr.Contains))
-            && Adding.All(replica => isr.Contains(replica) && !Removing.Contains(replica))
+            && Adding.All(replica => isr.Contains(replica) && !removing.Contains(replica))
             && (Adding.Length >= Removing.Length || target.All(isr.Contains));
     }
 }
