@@ -5,12 +5,13 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
 
 /// <summary>Gives groups their offsets in a restored topic, and prints those that it cannot set. Used once.</summary>
-internal sealed class GroupRestore(Invocation run, AdminClient admin, string topic)
+internal sealed class GroupRestore(Invocation run, AdminClient admin, string topic, Guid topicId)
 {
     /// <summary>A coordinator may learn of the new topic later than its leaders.</summary>
     private const int MaxAttempts = 20;
@@ -67,7 +68,8 @@ internal sealed class GroupRestore(Invocation run, AdminClient admin, string top
                 run.Results.Tell($"Group {offsets.Key} continues at {Describe(offsets)} in {topic}.");
                 return;
             }
-            catch (KafkaException failure) when (failure.Code == ErrorCode.UnknownTopicOrPartition && attempt < MaxAttempts)
+            catch (KafkaException failure) when (failure.Code is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId
+                && attempt < MaxAttempts)
             {
                 await Task.Delay(Backoff, run.Context.Time, run.Cancellation).ConfigureAwait(false);
             }
@@ -90,7 +92,10 @@ internal sealed class GroupRestore(Invocation run, AdminClient admin, string top
     private async Task SetConsumerAsync(IGrouping<string, OffsetOfGroup> offsets)
     {
         var wanted = offsets.ToDictionary(PartitionOf, static one => new OffsetAndMetadata(one.Offset, one.Metadata));
-        (await admin.AlterConsumerGroupOffsetsAsync(offsets.Key, wanted, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+
+        // A coordinator that lags would set the offsets of the replaced topic, and then delete them.
+        var options = new CallOptions { Condition = new TopicCondition { TopicId = topicId } };
+        (await admin.AlterConsumerGroupOffsetsAsync(offsets.Key, wanted, options, run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
     }
 
     private async Task SetQueueAsync(IGrouping<string, OffsetOfGroup> offsets)

@@ -8,6 +8,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
@@ -74,10 +75,12 @@ internal sealed class PresentTopic(Invocation run, AdminClient admin, string nam
         return [.. partitions.Select(id => offsets[id].EnsureSuccess().Offset)];
     }
 
-    public async Task AlterAsync(IReadOnlyCollection<ConfigAlteration> changes, CancellationToken cancellation)
+    /// <summary>A controller that checks conditions changes only a topic that meets <paramref name="condition"/>.</summary>
+    public async Task AlterAsync(IReadOnlyCollection<ConfigAlteration> changes, CancellationToken cancellation, TopicCondition? condition = null)
     {
         Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> all = new() { [ConfigResource.Topic(name)] = changes };
-        (await admin.IncrementalAlterConfigsAsync(all, null, cancellation).ConfigureAwait(false)).EnsureSuccess();
+        var options = new AlterationOptions { Condition = condition };
+        (await admin.IncrementalAlterConfigsAsync(all, options, cancellation).ConfigureAwait(false)).EnsureSuccess();
     }
 
     /// <summary>Not cancelled, because the cleanup after Ctrl-C needs it too.</summary>

@@ -8,7 +8,7 @@ namespace Barnabas.Cli.Restoring;
 /// </summary>
 internal sealed class RestoreCancellation(RestoreSite site, Confirmation confirmation)
 {
-    /// <summary>The restore may still be running. It checks its mark just before it deletes or releases the topic.</summary>
+    /// <summary>The restore may still be running. If it or the controller is of 0.8.0, it checks its mark only just before it acts.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
 
     private string Name => site.Name;
@@ -49,8 +49,7 @@ internal sealed class RestoreCancellation(RestoreSite site, Confirmation confirm
             throw Refusal("It has records that the backup lacks.");
         }
 
-        Guid id = present.Topic.Id;
-        (await site.Admin.DeleteTopicsAsync([id], null, site.Run.Cancellation).ConfigureAwait(false)).EnsureSuccess();
+        await hold.DeleteAsync().ConfigureAwait(false);
         site.Run.Results.Tell($"The restore is cancelled, and the incomplete {Name} is deleted.");
     }
 

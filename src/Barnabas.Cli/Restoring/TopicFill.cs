@@ -3,15 +3,17 @@ using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Restoring;
 using Barnabas.Client;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Copying;
 using Barnabas.Client.Errors;
+using Barnabas.Metadata.Control.Topics;
 using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Protocol.Records;
-using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 using static Barnabas.Broker.Restoring.RestoreWords;
 
@@ -19,7 +21,7 @@ namespace Barnabas.Cli.Restoring;
 
 /// <summary>
 /// Creates a topic, copies a chain into it, and opens it to producers. It can continue the copy of another run, even of one that is
-/// still running, and it never deletes a topic. Used once.
+/// still running. Used once.
 /// </summary>
 internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain chain)
 {
@@ -39,21 +41,30 @@ internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain c
     /// <summary>What the limits of the topic must allow, as far as the chain has been copied.</summary>
     public RestoredContent Content { get; } = new(chain.Ranges.Partitions.Count);
 
-    private Presenter Results => site.Run.Results;
-
-    /// <summary>Returns null if the cluster has a topic of that name. Ctrl-C must not leave a replaced topic missing.</summary>
-    public async Task<Guid?> CreateAsync(int runningBrokers)
+    /// <summary>
+    /// Returns null if a topic has the name, and the controller was not asked to replace it, or cannot. Ctrl-C must not leave a
+    /// replaced topic missing.
+    /// </summary>
+    /// <param name="runningBrokers">The topic gets no more replicas.</param>
+    /// <param name="replaced">The topic that the new one replaces in the same operation.</param>
+    /// <param name="isTrial">Only checks the request.</param>
+    public async Task<Guid?> CreateAsync(int runningBrokers, TopicCondition? replaced, bool isTrial = false)
     {
         int wanted = chain.First.Topic.Partitions[0].Replicas.Count;
         int replicas = Math.Min(wanted, runningBrokers);
+        List<string> notes = replicas < wanted
+            ? [$"{site.Name} gets {Count(replicas, "replica")} instead of {wanted}, because no more brokers are running."]
+            : [];
         var topic = new NewTopic(site.Name, chain.Ranges.Partitions.Count, (short)replicas)
         {
-            Configs = AcceptableSettings(chain.First.Topic).SetItems(WhileCopying).SetItem(MirrorSetting.Key, $"{mark}"),
+            Configs = AcceptableSettings(chain.First.Topic, notes).SetItems(WhileCopying).SetItem(MirrorSetting.Key, $"{mark}"),
         };
-        Guid id;
+        var options = new AlterationOptions { ValidateOnly = isTrial, Condition = replaced, Inheritance = Inheritance() };
         try
         {
-            id = (await site.Admin.CreateTopicsAsync([topic], null, CancellationToken.None).ConfigureAwait(false))[site.Name].EnsureSuccess().Id;
+            Guid id = (await site.Admin.CreateTopicsAsync([topic], options).ConfigureAwait(false))[site.Name].EnsureSuccess().Id;
+            site.Run.Results.Tell(isTrial ? [] : notes);
+            return id;
         }
         catch (KafkaException failure) when (failure.Code == ErrorCode.TopicAlreadyExists)
         {
@@ -67,13 +78,6 @@ internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain c
                 + "Run this version of Barnabas on the controllers, or restore the topic into another Barnabas cluster.",
                 failure);
         }
-
-        if (replicas < wanted)
-        {
-            Results.Tell($"{site.Name} gets {Count(replicas, "replica")} instead of {wanted}, because no more brokers are running.");
-        }
-
-        return id;
     }
 
     /// <summary>Returns the number of records that this run has copied.</summary>
@@ -90,11 +94,12 @@ internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain c
             await CopyAsync(appender).ConfigureAwait(false);
             site.Run.Context.Error.WriteLine($"Setting the groups' offsets in {site.Name}.");
 
-            // Both steps go by the topic's name, so neither may follow another run's release.
+            // Neither step may follow another run's release, and a controller of 0.8.0 ignores the condition.
             await appender.CatchUpAsync().ConfigureAwait(false);
-            await new GroupRestore(site.Run, site.Admin, site.Name).RunAsync(groups).ConfigureAwait(false);
+            await new GroupRestore(site.Run, site.Admin, site.Name, id).RunAsync(groups).ConfigureAwait(false);
             await appender.CatchUpAsync().ConfigureAwait(false);
-            await site.Present.AlterAsync([.. limitsOf(Content), ConfigAlteration.Delete(MirrorSetting.Key)], site.Run.Cancellation)
+            var filled = new TopicCondition { TopicId = id, Mark = $"{mark}" };
+            await site.Present.AlterAsync([.. limitsOf(Content), ConfigAlteration.Delete(MirrorSetting.Key)], site.Run.Cancellation, filled)
                 .ConfigureAwait(false);
         }
         catch
@@ -135,8 +140,22 @@ internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain c
         await appender.FlushAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Null for a copy under another name, which no client knows yet.</summary>
+    private TopicInheritance? Inheritance()
+    {
+        // The clock covers the elections after the last point. Another cluster's ids of brokers mean nothing here.
+        SavedTopic saved = chain.First.Topic;
+        int lastEpoch = chain.Parts.SelectMany(static part => part.Topic.Partitions).Max(static one => one.LeaderEpoch);
+        var placed = chain.First.Point.Cluster.ClusterId == site.ClusterId ? saved.Partitions : [];
+        return saved.Name != site.Name ? null : new TopicInheritance
+        {
+            MinLeaderEpoch = Math.Max(lastEpoch + 1, ClockEpochs.At(site.Run.Context.NowMs)),
+            Partitions = [.. placed.Select(static one => new TopicInheritance.EarlierPartition { Replicas = [.. one.Replicas] })],
+        };
+    }
+
     /// <summary>Replaces the settings that the controller would refuse by others with the same effect.</summary>
-    private ImmutableDictionary<string, string> AcceptableSettings(SavedTopic saved)
+    private static ImmutableDictionary<string, string> AcceptableSettings(SavedTopic saved, List<string> notes)
     {
         var settings = saved.Settings.ToImmutableDictionary();
         foreach (var (key, value) in saved.Settings)
@@ -144,7 +163,7 @@ internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain c
             // Apache Kafka 3.9 may have accepted it.
             if (TopicConfigurationRules.Validate(new Dictionary<string, string?> { [key] = value }, allowsTiering: true) is { } error)
             {
-                Results.Tell($"The topic comes back without {key}, which the brokers have ignored. {error}");
+                notes.Add($"The topic comes back without {key}, which the brokers have ignored. {error}");
                 settings = settings.Remove(key);
             }
         }

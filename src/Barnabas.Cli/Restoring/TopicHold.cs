@@ -1,10 +1,12 @@
 using Barnabas.Broker.Restoring;
 using Barnabas.Client;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Copying;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
@@ -24,13 +26,19 @@ internal sealed class TopicHold(RestoreSite site, TopicState topic, RestoreMark 
 
     public RestoreMark Mark { get; } = plan with { Holder = site.Run.Context.Random.Next() };
 
+    /// <summary>Holds until any run changes the topic's mark.</summary>
+    public TopicCondition AsSeen => new() { TopicId = topic.Topic.Id, Mark = topic.Topic.Settings.GetValueOrDefault(MirrorSetting.Key, "") };
+
+    /// <summary>Holds while this run has the topic.</summary>
+    public TopicCondition AsHeld => new() { TopicId = topic.Topic.Id, Mark = $"{Mark}" };
+
     /// <summary>Returns the ends of the partitions, once their leaders refuse producers and have committed all records.</summary>
     public async Task<long[]> TakeAsync()
     {
-        // Settings are changed by name, and the question may have waited for a long time.
+        // The question may have waited for a long time, and a controller of 0.8.0 ignores the condition.
         await RequireUnchangedAsync().ConfigureAwait(false);
         _hasMarked = true;
-        await site.Present.AlterAsync([ConfigAlteration.Set(MirrorSetting.Key, $"{Mark}")], CancellationToken.None).ConfigureAwait(false);
+        await site.Present.AlterAsync([ConfigAlteration.Set(MirrorSetting.Key, $"{Mark}")], CancellationToken.None, AsSeen).ConfigureAwait(false);
         long[] ends = await EndsAsync().ConfigureAwait(false);
         _isTaken = true;
         return ends;
@@ -80,7 +88,10 @@ internal sealed class TopicHold(RestoreSite site, TopicState topic, RestoreMark 
         }
     }
 
-    public Task ReleaseAsync() => site.Present.AlterAsync([ConfigAlteration.Delete(MirrorSetting.Key)], CancellationToken.None);
+    public Task ReleaseAsync() => site.Present.AlterAsync([ConfigAlteration.Delete(MirrorSetting.Key)], CancellationToken.None, AsHeld);
+
+    public async Task DeleteAsync() =>
+        (await site.Admin.DeleteTopicsAsync([topic.Topic.Id], new CallOptions { Condition = AsHeld }).ConfigureAwait(false)).EnsureSuccess();
 
     /// <summary>Releases the topic after a failure, unless another run now relies on its mark.</summary>
     public async Task GiveUpAsync()

@@ -15,7 +15,7 @@ namespace Barnabas.Cli.Restoring;
 /// </summary>
 internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirmation confirmation)
 {
-    /// <summary>A producer can create the topic in the milliseconds between its deletion and its creation.</summary>
+    /// <summary>A client can take a free name, also between the two steps that a controller of 0.8.0 needs.</summary>
     private const int MaxReplacements = 10;
 
     /// <summary>Beyond the next check of retention, so that the operator can read the output.</summary>
@@ -46,58 +46,34 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
     public async Task RunAsync(TopicChain chain, TopicGroups groups, TopicState? present)
     {
         await CheckAsync(chain).ConfigureAwait(false);
-        int brokers = (await site.Admin.DescribeClusterAsync(null, site.Run.Cancellation).ConfigureAwait(false)).Nodes.Length;
-        bool mayReplace = Earlier is not null || present is not null;
+        await RestorePermissions.RequireForTopicAsync(site, chain.Ranges, isBegun: present is { IsIncomplete: true }).ConfigureAwait(false);
         if (present is { IsIncomplete: true })
         {
             await confirmation.RequireAsync(site.Run, $"copies the remaining records into {Name}").ConfigureAwait(false);
-            var continued = new TopicFill(site, mark, chain);
-            await FillAsync(continued, present.Topic.Id, chain, groups, chain.Ranges.From(present)).ConfigureAwait(false);
+            await FillAsync(new TopicFill(site, mark, chain), present.Topic.Id, chain, groups, chain.Ranges.From(present)).ConfigureAwait(false);
             return;
         }
 
+        int brokers = (await site.Admin.DescribeClusterAsync(null, site.Run.Cancellation).ConfigureAwait(false)).Nodes.Length;
+        bool mayReplace = Earlier is not null || present is not null;
         if (present is null && mayReplace)
         {
             await confirmation.RequireAsync(site.Run, $"creates {Name} again with its saved records").ConfigureAwait(false);
         }
 
-        (TopicFill fill, Guid id, chain, groups) =
-            await CreateAsync(chain, groups, present, brokers, mayReplace).ConfigureAwait(false);
-        await FillAsync(fill, id, chain, groups, chain.Ranges).ConfigureAwait(false);
-    }
-
-    /// <summary>Creates the topic to fill, after deleting each topic that has its name.</summary>
-    private async Task<(TopicFill, Guid, TopicChain, TopicGroups)> CreateAsync(
-        TopicChain chain, TopicGroups groups, TopicState? present, int brokers, bool mayReplace)
-    {
-        bool hasDeleted = false;
-        try
+        for (int attempt = 0; attempt < MaxReplacements; attempt++)
         {
-            for (int attempt = 0; attempt < MaxReplacements; attempt++)
+            (Guid? id, chain, groups) = present is null
+                ? (await new TopicFill(site, mark.ForFilling, chain).CreateAsync(brokers, replaced: null).ConfigureAwait(false), chain, groups)
+                : await ReplaceAsync(chain, groups, present, asks: attempt == 0).ConfigureAwait(false);
+            if (id is not null)
             {
-                if (present is not null)
-                {
-                    (chain, groups) = await DeleteAsync(chain, groups, present, asks: attempt == 0).ConfigureAwait(false);
-                    hasDeleted = true;
-                    site.Run.Context.Error.WriteLine($"The backup has all of {Name}, which is now deleted.");
-                }
-
-                var fill = new TopicFill(site, mark.ForFilling, chain);
-                if (await fill.CreateAsync(brokers).ConfigureAwait(false) is { } id)
-                {
-                    return (fill, id, chain, groups);
-                }
-
-                present = mayReplace ? await NewcomerAsync(chain).ConfigureAwait(false) : throw Occupied(Name);
-                site.Run.Context.Error.WriteLine($"A client has created {Name} again. Its records will follow the others.");
+                await FillAsync(new TopicFill(site, mark.ForFilling, chain), id.Value, chain, groups, chain.Ranges).ConfigureAwait(false);
+                return;
             }
-        }
-        catch when (hasDeleted)
-        {
-            // A client's new topic has no mark, so neither the status nor its producers show that anything is missing.
-            site.Run.Context.Error.WriteLine($"The restore is unfinished: the earlier records of {Name} are only in the backup, "
-                + $"unless another command has restored them. Finish it with barnabas undo {Name} --config FILE.");
-            throw;
+
+            present = mayReplace ? await NewcomerAsync(chain).ConfigureAwait(false) : throw Occupied(Name);
+            site.Run.Context.Error.WriteLine($"A client has created {Name} again. Its records will follow the others.");
         }
 
         throw new ToolException(
@@ -119,7 +95,7 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
         }
     }
 
-    private async Task<(TopicChain, TopicGroups)> DeleteAsync(TopicChain chain, TopicGroups groups, TopicState present, bool asks)
+    private async Task<(Guid?, TopicChain, TopicGroups)> ReplaceAsync(TopicChain chain, TopicGroups groups, TopicState present, bool asks)
     {
         var replacement = new TopicReplacement(site, mark, chain, present);
         await replacement.CheckAsync(groups).ConfigureAwait(false);
@@ -132,11 +108,10 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
         // Otherwise retention could delete the last records before a point has them.
         if (Earlier is not null && present.Topic.Id == mark.Source && Earlier.Limits != present.Limits)
         {
-            await replacement.RequireUnchangedAsync().ConfigureAwait(false);
-            await site.Present.AlterAsync(Earlier.All, site.Run.Cancellation).ConfigureAwait(false);
+            await replacement.AlterAsync(Earlier.All).ConfigureAwait(false);
         }
 
-        return await replacement.DeleteAsync().ConfigureAwait(false);
+        return await replacement.RunAsync().ConfigureAwait(false);
     }
 
     /// <summary>Returns the topic that has taken the name. The broker that is asked may still know the deleted one.</summary>

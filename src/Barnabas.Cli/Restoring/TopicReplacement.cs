@@ -1,11 +1,11 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Restoring;
 using Barnabas.Client;
-using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
-using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
@@ -13,7 +13,7 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Cli.Restoring;
 
 /// <summary>
-/// Deletes a live topic so that a restore can create it again with more records. First the topic refuses producers, and the backup
+/// Replaces a live topic with an empty one, which a restore fills with more records. First the topic refuses producers, and the backup
 /// proves that it has all of the topic, and its mark. Until then a failure changes nothing. Used once.
 /// </summary>
 internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, TopicChain preview, TopicState present)
@@ -33,6 +33,8 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
     private string Name => site.Name;
 
     private Guid Id => present.Topic.Id;
+
+    private int Replicas => preview.First.Topic.Partitions[0].Replicas.Count;
 
     private CancellationToken Cancellation => site.Run.Cancellation;
 
@@ -67,30 +69,45 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
             throw Refusal($"Schemas have been registered since the deletion, and may have the ids of earlier ones. {UseCopy}");
         }
 
-        var trial = new AlterationOptions { ValidateOnly = true };
-        var created = (await site.Admin.CreateTopicsAsync([new NewTopic(Name)], trial, Cancellation).ConfigureAwait(false))[Name];
-        if (created.Error?.Code != ErrorCode.TopicAlreadyExists)
+        await RequireBrokersAsync().ConfigureAwait(false);
+        try
         {
-            created.EnsureSuccess();
+            await new TopicFill(site, plan.ForFilling, preview).CreateAsync(Replicas, _hold.AsSeen, isTrial: true).ConfigureAwait(false);
+        }
+        catch (KafkaException refusal) when (refusal.Code == ErrorCode.TopicAuthorizationFailed)
+        {
+            throw Refusal("You need Create and Delete on the topic. Ask an administrator to grant them, or to run the command.");
         }
 
-        await RequireBrokersAsync().ConfigureAwait(false);
+        if (preview.Parts[^1].Topic.Id == Id)
+        {
+            await RequireSettableAsync(await OwnGroupsAsync(preview, groups).ConfigureAwait(false)).ConfigureAwait(false);
+        }
+
         await RequireStoppedAsync(groups).ConfigureAwait(false);
     }
 
-    /// <summary>Fails if another run has taken or replaced the topic since the preview.</summary>
-    public Task RequireUnchangedAsync() => _hold.RequireUnchangedAsync();
+    /// <summary>Changes the topic's settings, unless another run has taken or replaced it since the preview.</summary>
+    public async Task AlterAsync(IReadOnlyCollection<ConfigAlteration> changes)
+    {
+        await _hold.RequireUnchangedAsync().ConfigureAwait(false);
+        await site.Present.AlterAsync(changes, Cancellation, _hold.AsSeen).ConfigureAwait(false);
+    }
 
-    /// <summary>Returns what the backup has, with all of the deleted topic.</summary>
-    public async Task<(TopicChain Chain, TopicGroups Groups)> DeleteAsync()
+    /// <summary>
+    /// Returns the new topic, and what the backup has, with all of the replaced topic. The id is null if the controller needed two
+    /// steps, and a client has taken the name between them.
+    /// </summary>
+    public async Task<(Guid? Id, TopicChain Chain, TopicGroups Groups)> RunAsync()
     {
         // A killed command can say nothing.
         site.Run.Context.Error.WriteLine(
             $"{Name} will refuse producers. If this command is killed, do not delete the topic. {RestoreText.Remedy(Name)}");
-        (TopicChain, TopicGroups) saved;
+        TopicChain chain;
+        TopicGroups groups;
         try
         {
-            saved = await SaveAsync(await _hold.TakeAsync().ConfigureAwait(false)).ConfigureAwait(false);
+            (chain, groups) = await SaveAsync(await _hold.TakeAsync().ConfigureAwait(false)).ConfigureAwait(false);
         }
         catch
         {
@@ -98,19 +115,38 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
             throw;
         }
 
-        // After any other error the deletion may still happen, so producers must stay out.
-        var deleted = (await site.Admin.DeleteTopicsAsync([Id], null, CancellationToken.None).ConfigureAwait(false))[Id];
-        if (deleted.Error?.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.TopicDeletionDisabled)
+        site.Run.Context.Error.WriteLine($"The backup has all of {Name}, which is now replaced.");
+        var fill = new TopicFill(site, plan.ForFilling, chain);
+        try
+        {
+            Guid? id = await fill.CreateAsync(Replicas, _hold.AsHeld).ConfigureAwait(false)
+                ?? await InTwoStepsAsync(fill).ConfigureAwait(false);
+            return (id, chain, groups);
+        }
+        catch (KafkaException refusal) when (refusal.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.TopicDeletionDisabled)
         {
             await _hold.GiveUpAsync().ConfigureAwait(false);
+            throw;
         }
-        else if (!deleted.IsSuccess)
+        catch (KafkaException)
         {
-            site.Run.Context.Error.WriteLine($"{Name} may refuse producers, or have been deleted. {RestoreText.Remedy(Name)}");
+            // The replacement may still happen, so producers must stay out.
+            site.Run.Context.Error.WriteLine($"{Name} may refuse producers, or be incomplete. {RestoreText.Remedy(Name)}");
+            throw;
         }
+    }
 
-        deleted.EnsureSuccess();
-        return saved;
+    /// <summary>The groups with offsets in the last part of a chain.</summary>
+    private static async Task<TopicGroups> OwnGroupsAsync(TopicChain chain, TopicGroups all) =>
+        chain.Parts.Count == 1 ? all : await chain.Parts[^1].ReadGroupsAsync().ConfigureAwait(false);
+
+    /// <summary>For a controller of 0.8.0. A client's new topic has no mark, so nothing else would show that records are missing.</summary>
+    private async Task<Guid?> InTwoStepsAsync(TopicFill fill)
+    {
+        await _hold.DeleteAsync().ConfigureAwait(false);
+        site.Run.Context.Error.WriteLine($"The controller cannot replace a topic in one step, so {Name} is now deleted. If this command "
+            + $"fails, the earlier records of {Name} are only in the backup. Then run barnabas undo {Name} --config FILE.");
+        return await fill.CreateAsync(Replicas, replaced: null).ConfigureAwait(false);
     }
 
     private async Task<(TopicChain, TopicGroups)> SaveAsync(long[] ends)
@@ -151,10 +187,11 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
         }
 
         await RequireEndedAsync(copy.Undecided).ConfigureAwait(false);
+        TopicGroups own = await OwnGroupsAsync(chain, groups).ConfigureAwait(false);
+        await RequireSettableAsync(own).ConfigureAwait(false);
         await RequireStoppedAsync(groups).ConfigureAwait(false);
         if (groups.Damage is [])
         {
-            TopicGroups own = chain.Parts.Count == 1 ? groups : await copy.ReadGroupsAsync().ConfigureAwait(false);
             await RequireSavedOffsetsAsync(copy, own).ConfigureAwait(false);
         }
 
@@ -217,10 +254,19 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
     private async Task RequireBrokersAsync()
     {
         int running = (await site.Admin.DescribeClusterAsync(null, Cancellation).ConfigureAwait(false)).Nodes.Length;
-        int replicas = preview.First.Topic.Partitions[0].Replicas.Count;
-        if (running < replicas)
+        if (running < Replicas)
         {
-            throw Refusal($"The topic has {replicas} replicas, but not as many brokers are running. Start the missing brokers.");
+            throw Refusal($"The topic has {Replicas} replicas, but not as many brokers are running. Start the missing brokers.");
+        }
+    }
+
+    /// <summary>The replacement deletes the offsets of all groups, including those that the user cannot see.</summary>
+    private async Task RequireSettableAsync(TopicGroups groups)
+    {
+        if (await RestorePermissions.DeniedGroupsAsync(site, groups).ConfigureAwait(false) is [_, ..] denied)
+        {
+            throw Refusal($"That would delete the offsets of these groups, and you may not put them back: {string.Join(", ", denied)}. "
+                + $"You need Read on the topic and on each group. Ask an administrator to run the command. {UseCopy}");
         }
     }
 

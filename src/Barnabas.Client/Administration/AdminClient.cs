@@ -309,6 +309,10 @@ public sealed class AdminClient : IAdminClient
 
     internal ClusterClient Cluster => _cluster;
 
+    /// <inheritdoc cref="TopicDescriptionCalls.OperationsOnAsync"/>
+    internal Task<AclOperation[]> OperationsOnTopicAsync(string name, CancellationToken cancellation) =>
+        _topicDescriptions.OperationsOnAsync(name, cancellation);
+
     private void ConnectToAllBrokers()
     {
         _cluster.Updated -= ConnectToAllBrokers;

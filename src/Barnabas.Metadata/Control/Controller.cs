@@ -23,6 +23,7 @@ public sealed class Controller
     private readonly BrokerSessions _sessions;
     private readonly TopicControl _topics;
     private readonly TopicDeletion _deletion;
+    private readonly TopicSuccession _succession;
     private readonly PartitionControl _partitions;
     private readonly IsrControl _isrs;
     private readonly ElectionControl _elections;
@@ -51,6 +52,7 @@ public sealed class Controller
         _configs = new ConfigControl(validator);
         _topics = new TopicControl(options, _configs, validator, assignment, random);
         _deletion = new TopicDeletion(options);
+        _succession = new TopicSuccession(_topics, _deletion, assignment);
         _partitions = new PartitionControl(assignment, _epochs);
         _isrs = new IsrControl(rules);
         _elections = new ElectionControl(options, rules, _index);
@@ -184,7 +186,7 @@ public sealed class Controller
     public ControllerResult<AssignReplicasToDirsResponse> AssignReplicasToDirectories(AssignReplicasToDirsRequest request) => _directories.Assign(Image, request);
 
     public ControllerResult<IncrementalAlterConfigsResponse> IncrementalAlterConfigs(IncrementalAlterConfigsRequest request) =>
-        _configs.IncrementalAlter(Image, request);
+        TopicConditions.Intercept(Image, request) ?? _configs.IncrementalAlter(Image, request);
 
     public ControllerResult<AlterConfigsResponse> AlterConfigs(AlterConfigsRequest request) => _configs.Alter(Image, request);
 
@@ -225,10 +227,12 @@ public sealed class Controller
         ProducerIdControl.Allocate(Image, request);
 
     internal ControllerResult<CreateTopicsResponse> CreateTopics(CreateTopicsRequest request, PartitionAdmission? admit) =>
-        _topics.Create(Image, request, request.ValidateOnly ? null : admit);
+        TopicSuccession.Handles(Image, request)
+            ? _succession.Create(Image, request, request.ValidateOnly ? null : admit)
+            : _topics.Create(Image, request, request.ValidateOnly ? null : admit);
 
     internal ControllerResult<DeleteTopicsResponse> DeleteTopics(DeleteTopicsRequest request, short version, PartitionAdmission? admit) =>
-        _deletion.Delete(Image, request, version, admit);
+        TopicConditions.Intercept(Image, request) ?? _deletion.Delete(Image, request, version, admit);
 
     internal ControllerResult<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request, PartitionAdmission? admit) =>
         _partitions.Create(Image, request, request.ValidateOnly ? null : admit);

@@ -10,6 +10,8 @@ internal static class ExtensionField
         return new RawTaggedField(tag, writer.WrittenSpan.ToArray());
     }
 
+    public static bool Has(int tag, List<RawTaggedField>? fields) => fields?.Exists(tagged => tagged.Tag == tag) == true;
+
     /// <summary>Returns null if no field has the tag.</summary>
     /// <exception cref="ProtocolException">The field is malformed.</exception>
     public static T? Find<T>(int tag, List<RawTaggedField>? fields)

@@ -41,21 +41,36 @@ internal sealed class CopyWrites(LogState state, LogWriter writer, FollowerWrite
     }
 
     /// <summary>Returns the outcome for a producer or a coordinator, whose batch is not written.</summary>
-    public AppendResult Decline(ReadOnlySpan<byte> batch, int leaderEpoch)
+    public AppendResult Decline(ReadOnlyMemory<byte> batches, int leaderEpoch, AppendOrigin origin)
     {
-        if (!new RecordBatchHeader(batch).Attributes.IsControl)
+        if (!new RecordBatchHeader(batches.Span).Attributes.IsControl)
         {
-            string reason = state.Config.IsHeldByRestore
-                ? "is being restored from the backup, and takes no other records until the restore ends. If the restore was "
-                    + $"interrupted, finish it with `barnabas undo {state.TopicPartition.Topic} --config FILE`, or add --cancel."
-                : $"is a copy ({MirrorSetting.Key}), and takes no other records until `barnabas mirror` ends that.";
-            return AppendResult.Failed(ErrorCode.PolicyViolation, $"{state.TopicPartition} {reason}");
+            return state.Config.IsHeldByRestore
+                ? Defer(batches, leaderEpoch, origin)
+                : AppendResult.Failed(
+                    ErrorCode.PolicyViolation,
+                    $"{state.TopicPartition} is a copy ({MirrorSetting.Key}), and takes no other records until `barnabas mirror` ends that.");
         }
 
         // A transaction that has records here needs its marker, so its coordinator retries until the copy has ended or is deleted.
         return state.FirstUnstableOffset >= 0
             ? AppendResult.Failed(ErrorCode.NotEnoughReplicas, $"{state.TopicPartition} became a copy during a transaction.")
             : new AppendResult { LeaderEpoch = leaderEpoch };
+    }
+
+    /// <summary>A restore ends soon, so producers get an error that every client retries, and that says that nothing was written.</summary>
+    private AppendResult Defer(ReadOnlyMemory<byte> batches, int leaderEpoch, AppendOrigin origin)
+    {
+        // The restored topic knows no producers, so it would write the retry of a batch that this log already has.
+        if (!writer.TryCheckProducers(batches, origin, out AppendResult checkedBatch) && checkedBatch.IsDuplicate)
+        {
+            return checkedBatch with { LeaderEpoch = leaderEpoch };
+        }
+
+        return AppendResult.Failed(
+            ErrorCode.NotEnoughReplicas,
+            $"{state.TopicPartition} is being restored from the backup, and takes no other records until the restore ends. If the restore "
+            + $"was interrupted, finish it with `barnabas undo {state.TopicPartition.Topic} --config FILE`, or add --cancel.");
     }
 
     /// <summary>

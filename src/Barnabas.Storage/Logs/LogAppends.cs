@@ -222,7 +222,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
 
             if (state.Config.MirrorId is not null)
             {
-                result = Copy.Decline(batches.Span, leaderEpoch);
+                result = Copy.Decline(batches, leaderEpoch, origin);
                 return true;
             }
 

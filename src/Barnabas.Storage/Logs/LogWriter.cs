@@ -167,7 +167,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher, ResumePoints
         return baseOffset - 1;
     }
 
-    private bool TryCheckProducers(ReadOnlyMemory<byte> batches, AppendOrigin origin, out AppendResult result)
+    public bool TryCheckProducers(ReadOnlyMemory<byte> batches, AppendOrigin origin, out AppendResult result)
     {
         for (int position = 0; position < batches.Length;)
         {

@@ -26,7 +26,7 @@ public sealed class WhyRestoreTests
         });
 
         Assert.Matches("(?s)a restore began.*made way for its restored copy.*began to fill the topic's 1 partition.*the restore ended", told);
-        Assert.Matches("(?s)started a restore of topic.*deleted topic \"orders\" during its restore.*ended the restore of topic", told);
-        Assert.DoesNotMatch("barnabas.mirror|the topic was deleted", told);
+        Assert.Matches("(?s)started a restore of topic.*replaced topic \"orders\" during its restore.*ended the restore of topic", told);
+        Assert.DoesNotMatch("barnabas.mirror|the topic was deleted|another command", told);
     }
 }

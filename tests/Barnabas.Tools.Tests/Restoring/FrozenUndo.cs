@@ -11,7 +11,10 @@ internal sealed class FrozenUndo : IAsyncDisposable
 {
     public const string Confirmed = "will refuse producers";
     public const string Held = "Waiting for a restore point with the last records";
-    public const string Deleted = "which is now deleted";
+    public const string Saved = "which is now replaced";
+
+    /// <summary>Only with <see cref="UndoBench.ImitateEarlierController"/>.</summary>
+    public const string Deleted = "is now deleted";
     public const string Created = "Copying the records";
     public const string MostlyCopied = " 85 % of ";
     public const string Copied = "Setting the groups' offsets";

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Restoring;
 using Barnabas.Client;
+using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Protocol.Copying;
 using static Barnabas.Tools.Tests.Restoring.UndoBench;
@@ -13,13 +14,18 @@ public sealed class InterruptedUndoTests
     private static readonly (long, string)[] All = [(0, "a0"), (1, "a1"), (2, "b0"), (3, "b1")];
 
     public static TheoryData<string, bool> Steps() => new MatrixTheoryData<string, bool>(
-        [FrozenUndo.Confirmed, FrozenUndo.Held, FrozenUndo.Deleted, FrozenUndo.Created, FrozenUndo.Copied], [false, true]);
+        [FrozenUndo.Confirmed, FrozenUndo.Held, FrozenUndo.Saved, FrozenUndo.Deleted, FrozenUndo.Created, FrozenUndo.Copied], [false, true]);
 
     [Theory]
     [MemberData(nameof(Steps))]
     public async Task The_same_command_finishes_and_the_first_run_then_harms_nothing(string step, bool wasDeleted)
     {
         await using var site = await MistakeAsync(wasDeleted);
+        if (step == FrozenUndo.Deleted)
+        {
+            site.ImitateEarlierController();
+        }
+
         await using var first = await FrozenUndo.StartAsync(site, "orders", step);
 
         await site.NextPointAsync();
@@ -85,9 +91,10 @@ public sealed class InterruptedUndoTests
     }
 
     [Fact]
-    public async Task A_topic_that_a_client_creates_during_the_replacement_follows_too()
+    public async Task A_topic_that_a_client_creates_between_the_two_steps_of_an_earlier_controller_follows_too()
     {
         await using var site = await MistakeAsync(wasDeleted: true);
+        site.ImitateEarlierController();
         await using var undo = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
         await site.UntilGoneAsync("orders");
         await site.WriteAsync(Orders, "c0");
@@ -96,6 +103,37 @@ public sealed class InterruptedUndoTests
 
         Assert.Equal([.. All, (4, "c0")], await site.ReadAsync(Orders));
         Assert.Equal(3, await site.CommittedAsync());
+    }
+
+    [Fact]
+    public async Task A_run_that_stalls_after_its_last_check_does_not_replace_a_released_topic()
+    {
+        await using var site = await MistakeAsync(wasDeleted: false);
+        await using var stalled = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Saved);
+        (await site.UndoAsync("--cancel --yes")).Succeeded();
+        await site.WriteAsync(Orders, "next");
+
+        Assert.Contains("Another command has changed orders", (await stalled.ThawAsync()).Failed().Error);
+
+        Assert.Equal([.. All[2..], (4, "next")], await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task A_producer_waits_for_the_undo_and_its_error_names_it()
+    {
+        await using var site = await MistakeAsync(wasDeleted: false);
+        await using var undo = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Created);
+        await using var patient = site.Kafka.CreateProducer<string, string>();
+        await using var hasty = site.Kafka.CreateProducer<string, string>(new ProducerOptions { EnableIdempotence = false, Retries = 0 });
+        Task waiting = LostCluster.SendAsync(patient, Orders, "next");
+
+        await Poll.UntilAsync("the refusal", LostCluster.Bound, async () =>
+            (await Assert.ThrowsAnyAsync<KafkaException>(() => LostCluster.SendAsync(hasty, Orders, "refused"))).Message.Contains("barnabas undo orders"));
+
+        (await undo.ThawAsync()).Succeeded();
+        await waiting;
+        Assert.Equal([.. All, (4, "next")], await site.ReadAsync(Orders));
+        Assert.NotEqual(0, site.Kafka.Broker.Image.Topics.Find("orders")!.Partitions[0].LeaderEpoch);
     }
 
     [Fact]
@@ -115,6 +153,7 @@ public sealed class InterruptedUndoTests
     public async Task Restore_also_brings_back_the_later_topic_that_a_killed_undo_has_deleted()
     {
         await using var site = await MistakeAsync(wasDeleted: true);
+        site.ImitateEarlierController();
         await using var killed = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
         await site.UntilGoneAsync("orders");
 
@@ -127,6 +166,7 @@ public sealed class InterruptedUndoTests
     public async Task A_refusal_after_the_deletion_says_that_the_restore_is_unfinished()
     {
         await using var site = await MistakeAsync(wasDeleted: false);
+        site.ImitateEarlierController();
         await using var undo = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
         await site.UntilGoneAsync("orders");
         await site.Kafka.CreateTopicAsync("orders", 1);

@@ -1,6 +1,5 @@
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
-using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Tools.Tests.Running;
 
@@ -97,7 +96,7 @@ public sealed class JoinedRestoreTests
 
         Assert.Contains("is missing or damaged", (await RestoreAsync(site, "--since start --yes --accept-loss")).Failed().Error);
 
-        await UntilReleasedAsync(producer, "next");
+        await LostCluster.SendAsync(producer, Orders, "next");
         Assert.Equal([(0, "victim"), (1, "next")], await site.ReadAsync(Orders));
     }
 
@@ -128,7 +127,7 @@ public sealed class JoinedRestoreTests
         var fence = new Protocol.Copying.MirrorSetting("backup", cluster, site.Kafka.Broker.Image.Topics.Find("orders")!.Id);
         await SetAsync(site, $"barnabas.mirror={fence.AsOriginalIf(true)}");
         await SetAsync(site, "barnabas.mirror=default");
-        await UntilReleasedAsync(producer, "a1");
+        await LostCluster.SendAsync(producer, Orders, "a1");
 
         await SetAsync(site, $"barnabas.mirror={fence.AsOriginalIf(true)}");
         await site.NextPointAsync();
@@ -212,21 +211,6 @@ public sealed class JoinedRestoreTests
         await site.NextPointAsync();
         return producer;
     }
-
-    /// <summary>The leader may learn of the change after the command has ended.</summary>
-    private static Task UntilReleasedAsync(KafkaProducer<string, string> producer, string key) =>
-        Poll.UntilAsync("the topic takes records", LostCluster.Bound, async () =>
-        {
-            try
-            {
-                await LostCluster.SendAsync(producer, Orders, key);
-                return true;
-            }
-            catch (KafkaException refusal) when (refusal.Code == Protocol.Errors.ErrorCode.PolicyViolation)
-            {
-                return false;
-            }
-        });
 
     private static async Task DeleteRecordsAsync(LostCluster site, long before) =>
         (await site.Kafka.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [Orders] = before })).EnsureSuccess();

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
+using Barnabas.Network.Serving;
 using Barnabas.Testing;
 using Barnabas.Testing.Clusters;
 using Barnabas.Tools.Tests.Running;
@@ -21,7 +22,7 @@ internal sealed class LostCluster : IAsyncDisposable
     private readonly TemporaryDirectory _directory = new();
     private readonly KafkaClusterOptions _options;
 
-    private LostCluster(int brokers, Dictionary<string, string> settings)
+    private LostCluster(int brokers, Dictionary<string, string> settings, TestUser[]? users = null)
     {
         Directory.CreateDirectory(Store);
         settings.TryAdd("barnabas.remote.storage.backup.interval.ms", "200");
@@ -38,6 +39,7 @@ internal sealed class LostCluster : IAsyncDisposable
                 ["log.retention.check.interval.ms"] = "100",
             },
         };
+        _options = users is null ? _options : _options with { SecurityProtocol = SecurityProtocol.SaslPlaintext, Users = [.. users] };
     }
 
     public KafkaCluster Kafka { get; private set; } = null!;
@@ -47,6 +49,14 @@ internal sealed class LostCluster : IAsyncDisposable
     public static async Task<LostCluster> StartAsync(int brokers, params (string Key, string Value)[] settings)
     {
         var cluster = new LostCluster(brokers, settings.ToDictionary());
+        cluster.Kafka = await KafkaCluster.StartAsync(cluster._options);
+        return cluster;
+    }
+
+    /// <summary>Starts one broker that checks permissions.</summary>
+    public static async Task<LostCluster> StartAsync(TestUser[] users, params (string Key, string Value)[] settings)
+    {
+        var cluster = new LostCluster(1, settings.ToDictionary(), users);
         cluster.Kafka = await KafkaCluster.StartAsync(cluster._options);
         return cluster;
     }

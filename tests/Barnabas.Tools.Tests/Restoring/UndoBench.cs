@@ -1,7 +1,9 @@
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
-using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
+using Barnabas.Testing.Fakes;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Restoring;
@@ -14,26 +16,18 @@ internal static class UndoBench
     public static Task<ToolResult> UndoAsync(this LostCluster site, string flags = "--yes", string topic = "orders") =>
         UndoPageTests.RunAsync(site, $"undo {topic} --config config/server.properties {flags}");
 
-    /// <summary>A new producer knows no deleted topic. The leader may learn of a release after the command has ended.</summary>
+    /// <summary>A new producer knows no deleted topic.</summary>
     public static async Task WriteAsync(this LostCluster site, TopicPartition to, params string[] keys)
     {
         await using var producer = site.Kafka.CreateProducer<string, string>();
-        foreach (string key in keys)
-        {
-            await Poll.UntilAsync("the topic takes records", LostCluster.Bound, async () =>
-            {
-                try
-                {
-                    await LostCluster.SendAsync(producer, to, key);
-                    return true;
-                }
-                catch (KafkaException refusal) when (refusal.Code == ErrorCode.PolicyViolation)
-                {
-                    return false;
-                }
-            });
-        }
+        await LostCluster.SendAsync(producer, to, keys);
     }
+
+    /// <summary>A controller of 0.8.0 takes a replacement for the creation of a topic that exists.</summary>
+    public static void ImitateEarlierController(this LostCluster site) => site.Kafka.Replies.On<CreateTopicsRequest>(static request =>
+        request.Topics is [var topic] && ExtensionField.Has(ExtensionTags.TopicCondition, topic.UnknownTaggedFields)
+            ? FakeReply.Answer(new CreateTopicsResponse { Topics = [new() { Name = topic.Name, ErrorCode = ErrorCode.TopicAlreadyExists }] })
+            : FakeReply.Default);
 
     public static async Task DeleteOrdersAsync(this LostCluster site)
     {

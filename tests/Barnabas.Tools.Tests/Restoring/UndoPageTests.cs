@@ -72,7 +72,6 @@ public sealed class UndoPageTests
             Assert.Contains("Stop the consumers of these groups", refused.Error);
         }
 
-        var old = producer.Acknowledged.ToList();
         string said = (await RunAsync(site, $"{step} --yes")).Succeeded().Out;
 
         Assert.Matches($"(?s)billing continues at offset {skippedTo} .*keeps 30 days, as before.*orders-0 has offsets 0 to", said);
@@ -80,10 +79,7 @@ public sealed class UndoPageTests
         (await RunAsync(site, Regex.Match(said, "barnabas (groups seek .*)").Groups[1].Value)).Succeeded();
         Assert.Equal(1, (await site.Kafka.Admin.ListConsumerGroupOffsetsAsync("billing"))[new TopicPartition("orders", 0)].Value?.Offset);
         var records = await CompareAsync(site, producer);
-
-        // The producer can create the topic between its deletion and its creation. Only those records get other offsets.
-        bool wasCreatedBetween = said.Contains("the later ones follow", StringComparison.Ordinal);
-        Assert.Empty((wasCreatedBetween ? old : [.. producer.Acknowledged]).Except(records));
+        Assert.Empty(producer.Acknowledged.Except(records));
         Assert.Equal("2592000000", site.Kafka.Broker.Image.Configurations.OfTopic("orders")["retention.ms"]);
 
         async Task CommitAsync(long offset)
@@ -104,9 +100,7 @@ public sealed class UndoPageTests
         await site.NextPointAsync();
         (await site.Kafka.Admin.DeleteRecordsAsync(saved)).EnsureSuccess();
 
-        // The producer creates the topic while it is missing.
-        await using var killed = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
-        await producer.WorkAsync();
+        await using var killed = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Created);
         (await RunAsync(site, $"{StepsOf("An undo was interrupted", count: 1)[0]} --yes")).Succeeded();
 
         await CompareAsync(site, producer);

@@ -6,6 +6,7 @@ using Barnabas.Metadata;
 using Barnabas.Metadata.Control;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Topics;
 
@@ -22,6 +23,7 @@ public sealed class CreateTopicsHandler(IActiveController controller, TimeProvid
     protected override async ValueTask<CreateTopicsResponse?> AnswerAsync(RequestContext context, CreateTopicsRequest request)
     {
         var refused = MayCreateAll(context, request) ? [] : context.TakeRefused(request.Topics, Right.CreateTopic, static topic => topic.Name);
+        refused = [.. refused, .. TakeRefusedReplacements(context, request)];
         var answer = request.Topics.Count == 0 ? default : await ControllerAnswer<CreateTopicsResponse>.AskAsync(
             () => controller.For(context).CreateTopicsAsync(request), request.TimeoutMs, time).ConfigureAwait(false);
         var response = answer.Response ?? new() { Topics = Failed(request.Topics, new(answer.Error)) };
@@ -37,6 +39,20 @@ public sealed class CreateTopicsHandler(IActiveController controller, TimeProvid
     /// <summary>A broker creates the topics of its coordinators on its own behalf.</summary>
     private static bool MayCreateAll(RequestContext context, CreateTopicsRequest request) =>
         context.Has(Right.CreateInCluster) || (request.Topics.TrueForAll(static topic => TopicName.IsInternal(topic.Name)) && context.Has(Right.ClusterAction));
+
+    /// <summary>A topic with a condition replaces another, so it also needs the permission to delete.</summary>
+    private static List<CreateTopicsRequest.CreatableTopic> TakeRefusedReplacements(RequestContext context, CreateTopicsRequest request)
+    {
+        HashSet<CreateTopicsRequest.CreatableTopic> refused =
+        [
+            .. from topic in request.Topics
+               where ExtensionField.Has(ExtensionTags.TopicCondition, topic.UnknownTaggedFields)
+               where !context.Has(Right.DeleteInCluster) && !context.May(Right.DeleteTopic, topic.Name)
+               select topic,
+        ];
+        request.Topics.RemoveAll(refused.Contains);
+        return [.. refused];
+    }
 
     private static List<CreateTopicsResponse.CreatableTopicResult> Failed(List<CreateTopicsRequest.CreatableTopic> topics, ApiError error) =>
         topics.ConvertAll(topic => new CreateTopicsResponse.CreatableTopicResult { Name = topic.Name, ErrorCode = error.Code, ErrorMessage = error.Message });

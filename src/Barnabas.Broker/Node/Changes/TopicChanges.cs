@@ -23,7 +23,8 @@ internal static class TopicChanges
                 ? Size(topic.Assignments.Count, first.BrokerIds.Count)
                 : Size(topic.NumPartitions, topic.ReplicationFactor);
             var restore = topic.Configs.Find(static config => config.Name == MirrorSetting.Key && TopicEvents.RestoreOf(config.Value) is not null);
-            string action = $"created topic {Quote(topic.Name)}{(restore is null ? "" : AsRestore)}";
+            bool replaces = ExtensionField.Has(ExtensionTags.TopicCondition, topic.UnknownTaggedFields);
+            string action = $"{(replaces ? "replaced" : "created")} topic {Quote(topic.Name)}{(restore is null ? "" : AsRestore)}";
             var settings = topic.Configs.Where(config => config != restore).Select(
                 static config => $", {SettingChanges.Pair(ConfigResourceType.Topic, config.Name, config.Value)}");
             yield return new Change(outcomes[topic.Name], $"{action}: {size}{string.Concat(settings)}")

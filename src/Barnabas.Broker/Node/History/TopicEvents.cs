@@ -81,7 +81,7 @@ internal static class TopicEvents
 
         foreach (var resource in change.Delta.Configurations?.ChangedResources ?? [])
         {
-            if (resource.Type == ConfigResourceType.Topic && before.Topics.Find(resource.Name) is not null && after.Topics.Find(resource.Name) is not null)
+            if (resource.Type == ConfigResourceType.Topic && before.Topics.Find(resource.Name) is { } same && after.Topics.Find(same.Id) is not null)
             {
                 // Values are left out, because a broker of an earlier release passes the text on without asking for DESCRIBE_CONFIGS.
                 var (old, now) = (before.Configurations.Of(resource), after.Configurations.Of(resource));

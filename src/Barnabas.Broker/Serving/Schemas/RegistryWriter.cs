@@ -100,6 +100,7 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
             case ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge:
                 return Respond(RegistryErrors.TooLarge($"The change does not fit into the topic {SchemasTopic.Name}. Raise its max.message.bytes and segment.bytes."));
             case ErrorCode.PolicyViolation:
+            case ErrorCode.NotEnoughReplicas when partition.Log.Config.IsHeldByRestore:
                 return Respond(RegistryRefusals.ReadOnly($"{SchemasTopic.Name} is a copy of another cluster's. Register the schema there, or end the mirror"));
             case ErrorCode.NotLeaderOrFollower:
                 return context.Replica.NotLeader;

@@ -57,6 +57,7 @@ internal sealed class ConfigCalls(CallRunner runner)
                         ResourceType = (sbyte)resource.Type,
                         ResourceName = resource.Name,
                         Configs = [.. alterations[resource].Select(static change => new IncrementalAlterConfigsRequest.AlterableConfig { Name = change.Name, ConfigOperation = (sbyte)change.Operation, Value = change.Value })],
+                        UnknownTaggedFields = options?.TopicFields(),
                     }),
                 ],
             }).ConfigureAwait(false);

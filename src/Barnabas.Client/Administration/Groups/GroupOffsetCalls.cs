@@ -52,6 +52,7 @@ internal sealed class GroupOffsetCalls(CallRunner runner)
                 Topics = [.. ask.Keys.GroupBy(static key => key.Topic).Select(topic => new OffsetCommitRequest.OffsetCommitRequestTopic
                 {
                     Name = topic.Key,
+                    TopicId = options?.Condition?.TopicId ?? Guid.Empty,
                     Partitions = [.. topic.Select(key => new OffsetCommitRequest.OffsetCommitRequestPartition
                     {
                         PartitionIndex = key.Partition,
@@ -60,10 +61,12 @@ internal sealed class GroupOffsetCalls(CallRunner runner)
                         CommittedMetadata = offsets[key].Metadata,
                     })],
                 })],
-            }, LastWithNames).ConfigureAwait(false);
+            }, options?.Condition is null ? LastWithNames : short.MaxValue).ConfigureAwait(false);
             foreach (var (topic, partition) in answer.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition))))
             {
-                Take(ask, new(topic, partition.PartitionIndex), partition.ErrorCode);
+                // A call with a condition has one topic, which the response may name by its id.
+                string name = options?.Condition is null ? topic : ask.Keys[0].Topic;
+                Take(ask, new(name, partition.PartitionIndex), partition.ErrorCode);
             }
         })
         { AlsoRetries = static code => code == ErrorCode.RebalanceInProgress },

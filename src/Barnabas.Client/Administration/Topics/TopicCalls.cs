@@ -22,7 +22,7 @@ internal sealed class TopicCalls(CallRunner runner)
             {
                 TimeoutMs = ask.TimeoutMs,
                 ValidateOnly = options?.ValidateOnly ?? false,
-                Topics = [.. ask.Keys.Select(name => RequestOf(wanted[name], version))],
+                Topics = [.. ask.Keys.Select(name => RequestOf(wanted[name], version, options))],
             }).ConfigureAwait(false);
             foreach (var result in answer.Response.Topics)
             {
@@ -55,12 +55,12 @@ internal sealed class TopicCalls(CallRunner runner)
         cancellation);
 
     public Task<Outcomes<Guid, Done>> DeleteAsync(IEnumerable<Guid> ids, CallOptions? options, CancellationToken cancellation) => runner.RunAsync(
-        new KeyedCall<Guid, Done>("deleteTopics", new ControllerPlacement<Guid>(runner.Cluster), static async ask =>
+        new KeyedCall<Guid, Done>("deleteTopics", new ControllerPlacement<Guid>(runner.Cluster), async ask =>
         {
             var response = await ask.SendAsync(new DeleteTopicsRequest
             {
                 TimeoutMs = ask.TimeoutMs,
-                Topics = [.. ask.Keys.Select(static id => new DeleteTopicsRequest.DeleteTopicState { TopicId = id })],
+                Topics = [.. ask.Keys.Select(id => new DeleteTopicsRequest.DeleteTopicState { TopicId = id, UnknownTaggedFields = options?.TopicFields() })],
             }).ConfigureAwait(false);
             foreach (var result in response.Responses)
             {
@@ -116,7 +116,7 @@ internal sealed class TopicCalls(CallRunner runner)
     /// Builds the request for a topic. Brokers before 2.4 cannot fill in their defaults, so the topic gets one partition and one replica, which is
     /// what those defaults are.
     /// </summary>
-    private static CreateTopicsRequest.CreatableTopic RequestOf(NewTopic topic, short version)
+    private static CreateTopicsRequest.CreatableTopic RequestOf(NewTopic topic, short version, CallOptions? options)
     {
         bool isAssigned = !topic.Assignments.IsDefaultOrEmpty;
         short standard = version >= FirstWithBrokerDefaults || isAssigned ? (short)-1 : OneReplica;
@@ -127,6 +127,7 @@ internal sealed class TopicCalls(CallRunner runner)
             ReplicationFactor = isAssigned ? (short)-1 : topic.ReplicationFactor ?? standard,
             Assignments = isAssigned ? [.. topic.Assignments.Select(static (brokers, index) => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = [.. brokers] })] : [],
             Configs = [.. topic.Configs.Select(static config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
+            UnknownTaggedFields = options?.TopicFields(),
         };
     }
 

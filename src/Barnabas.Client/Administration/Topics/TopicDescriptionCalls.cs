@@ -39,6 +39,22 @@ internal sealed class TopicDescriptionCalls(CallRunner runner)
         options,
         cancellation);
 
+    /// <summary>The operations that the client may perform on a topic, which need not exist.</summary>
+    public Task<AclOperation[]> OperationsOnAsync(string name, CancellationToken cancellation) => runner.RunAsync(
+        new KeyedCall<int, AclOperation[]>("describeTopics", new AnyPlacement<int>(runner.Cluster), async ask =>
+        {
+            var response = await ask.SendAsync(new MetadataRequest
+            {
+                AllowAutoTopicCreation = false,
+                IncludeTopicAuthorizedOperations = true,
+                Topics = [new MetadataRequest.MetadataRequestTopic { Name = name }],
+            }).ConfigureAwait(false);
+            ask.ThrowIf(response.ErrorCode);
+            ask.Set(0, [.. response.Topics.SelectMany(static topic => AuthorizedOperations.From(topic.TopicAuthorizedOperations) ?? [])]);
+        }),
+        null,
+        cancellation);
+
     public Task<Outcomes<Guid, TopicDescription>> DescribeAsync(IEnumerable<Guid> ids, DescribeTopicsOptions options, CancellationToken cancellation) => runner.RunAsync(
         new KeyedCall<Guid, TopicDescription>("describeTopics", new AnyPlacement<Guid>(runner.Cluster), async ask =>
         {
