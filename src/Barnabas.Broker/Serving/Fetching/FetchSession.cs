@@ -27,7 +27,7 @@ public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower,
 
     public bool UsesTopicIds { get; } = usesTopicIds;
 
-    /// <summary>Whether the session belongs to a follower. When the cache is full, consumers do not take the slots of followers.</summary>
+    /// <summary>Whether the session belongs to a follower. Followers and consumers have separate slots in the cache.</summary>
     public bool IsFromFollower { get; } = isFromFollower;
 
     /// <summary>The principal that opened the session.</summary>

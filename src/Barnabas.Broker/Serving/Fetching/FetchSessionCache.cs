@@ -7,9 +7,10 @@ using Barnabas.Network.Brokers;
 namespace Barnabas.Broker.Fetching;
 
 /// <summary>
-/// The fetch sessions of a broker, at most <c>max.incremental.fetch.session.cache.slots</c>. When the cache is full, a new session replaces one that has not been
-/// used for two minutes, or else a smaller, older one; sessions of followers take precedence over those of consumers. Otherwise the fetcher gets no session and
-/// continues with full requests (KIP-227). Thread-safe; finding a session takes no lock.
+/// The fetch sessions of a broker. Consumers have <c>max.incremental.fetch.session.cache.slots</c>, and followers have slots of
+/// their own. When those are taken, a new session replaces one of its kind that has not been used for two minutes, or else a
+/// smaller, older one. Otherwise the fetcher gets no session and continues with full requests (KIP-227). Thread-safe; finding a
+/// session takes no lock.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class FetchSessionCache
@@ -17,12 +18,16 @@ public sealed partial class FetchSessionCache
     /// <summary>How long an unused session keeps its slot, and how old a session must be before a larger one can replace it, in milliseconds.</summary>
     public const long EvictionMs = 120_000;
 
+    /// <summary>A follower has fetchers for each of its log directories, so followers may need more slots than in Apache Kafka.</summary>
+    internal const int FollowerSlotsFactor = 10;
+
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<int, FetchSession> _sessions = new(concurrencyLevel: 1, capacity: 31);
     private readonly int _slots;
     private readonly MemoryBudget _memory;
     private readonly TimeProvider _time;
     private readonly Random _random;
+    private int _ofFollowers;
 
     internal FetchSessionCache(int slots, MemoryBudget memory, TimeProvider time, Random random)
     {
@@ -50,7 +55,7 @@ public sealed partial class FetchSessionCache
         FetchSession? removed;
         lock (_lock)
         {
-            _sessions.TryRemove(id, out removed);
+            removed = Take(id);
         }
 
         removed?.Close();
@@ -103,11 +108,11 @@ public sealed partial class FetchSessionCache
         MemoryLease? lease)
     {
         FetchSession session;
-        FetchSession? evicted = null;
+        FetchSession? evicted;
         lock (_lock)
         {
             long now = NowMs();
-            if (_sessions.Count >= _slots && !TryEvict(partitions.Count, isFromFollower, now, out evicted))
+            if (!TryFindSlot(partitions.Count, isFromFollower, now, out evicted))
             {
                 return null;
             }
@@ -119,34 +124,61 @@ public sealed partial class FetchSessionCache
             }
 
             _sessions[session.Id] = session;
+            _ofFollowers += isFromFollower ? 1 : 0;
         }
 
         evicted?.Close();
         return session;
     }
 
-    private bool TryEvict(int newSize, bool newIsFromFollower, long now, out FetchSession? victim)
+    private bool TryFindSlot(int newSize, bool isFromFollower, long now, out FetchSession? evicted)
+    {
+        evicted = null;
+        int taken = isFromFollower ? _ofFollowers : _sessions.Count - _ofFollowers;
+        if (taken < _slots)
+        {
+            return true;
+        }
+
+        // Followers get further slots only if all of theirs are in use.
+        bool mayGrow = isFromFollower && taken < (long)_slots * FollowerSlotsFactor;
+        evicted = FindVictim(isFromFollower, smallerThan: mayGrow ? 0 : newSize, now) is { } victim ? Take(victim.Id) : null;
+        return evicted is not null || mayGrow;
+    }
+
+    private FetchSession? FindVictim(bool isFromFollower, int smallerThan, long now)
     {
         FetchSession? stalest = null;
-        FetchSession? least = null;
+        FetchSession? smallest = null;
         foreach (var (_, session) in _sessions)
         {
+            if (session.IsFromFollower != isFromFollower)
+            {
+                continue;
+            }
+
             if (stalest is null || session.LastUsedMs < stalest.LastUsedMs)
             {
                 stalest = session;
             }
 
-            bool replaceable = now - session.CreatedMs > EvictionMs && (newIsFromFollower || !session.IsFromFollower);
-            if (replaceable && (least is null || (session.IsFromFollower, session.Count).CompareTo((least.IsFromFollower, least.Count)) < 0))
+            if (now - session.CreatedMs > EvictionMs && session.Count < (smallest?.Count ?? smallerThan))
             {
-                least = session;
+                smallest = session;
             }
         }
 
-        victim = stalest is not null && now - stalest.LastUsedMs > EvictionMs ? stalest
-            : least is not null && ((newIsFromFollower && !least.IsFromFollower) || least.Count < newSize) ? least
-            : null;
-        return victim is not null && _sessions.TryRemove(victim.Id, out _);
+        return now - stalest?.LastUsedMs > EvictionMs ? stalest : smallest;
+    }
+
+    private FetchSession? Take(int id)
+    {
+        if (_sessions.TryRemove(id, out var session) && session.IsFromFollower)
+        {
+            _ofFollowers--;
+        }
+
+        return session;
     }
 
     private int NewId()

@@ -50,7 +50,7 @@ internal static class ReplicationConfigs
 
     public static readonly ConfigKey<int> NumReplicaFetchers =
         Theme.Int("num.replica.fetchers", High, ClusterWide).Default(1).AtLeast(1).ActedOn()
-            .Doc("Fetcher threads per source broker.");
+            .Doc("Fetcher threads for each source broker and each log directory.");
 
     public static readonly ConfigKey<int?> NumReplicaAlterLogDirsThreads =
         Theme.Int("num.replica.alter.log.dirs.threads", High).ActedOn()
@@ -94,7 +94,7 @@ internal static class ReplicationConfigs
 
     public static readonly ConfigKey<int> MaxIncrementalFetchSessionCacheSlots =
         Theme.Int("max.incremental.fetch.session.cache.slots", Medium).Default(1000).AtLeast(0).ActedOn()
-            .Doc("Most fetch sessions kept at a time.");
+            .Doc("Most fetch sessions of consumers. Followers have ten times as many slots of their own.");
 
     public static readonly ConfigKey<int> FetchPurgatoryPurgeIntervalRequests =
         Theme.Int("fetch.purgatory.purge.interval.requests", Medium).Default(1000)
