@@ -22,6 +22,8 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
     /// <summary>ListOffsets of Kafka 4.0. Older brokers may ignore a throttle that is set for the whole cluster.</summary>
     private const short ModernListOffsets = 10;
 
+    private static readonly string[] BalancerKeys = [Balancer.ThrottleSetting, Balancer.ExcludeSetting];
+
     /// <summary>Kept, because older clusters do not describe a broker that is down.</summary>
     private readonly Dictionary<int, string?> _racks = [];
 
@@ -55,11 +57,13 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         Dictionary<PartitionName, LogSnapshot[]> logs = [];
         _balancerSettings.Clear();
         SortedDictionary<int, BrokerSnapshot> all = [];
-        foreach (var broker in metadata.Brokers)
+        metadata.Brokers.ForEach(broker => _racks[broker.NodeId] = broker.Rack);
+
+        // All at once, or each frozen broker would add its timeout.
+        var asking = metadata.Brokers.Select(broker => AskAsync(broker.NodeId, journal));
+        foreach (BrokerReport report in await Task.WhenAll(asking).ConfigureAwait(false))
         {
-            _racks[broker.NodeId] = broker.Rack;
-            bool hasRates = journal.OfType<RateEntry>().Any(rate => rate.Broker == $"{broker.NodeId}");
-            all[broker.NodeId] = await BrokerAsync(broker.NodeId, hasRates, logs).ConfigureAwait(false);
+            all[report.Id] = BrokerOf(report, logs);
         }
 
         var partitions = Partitions(metadata, topics, targets, logs);
@@ -195,38 +199,47 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         return response.Brokers.Select(static broker => broker.BrokerId);
     }
 
-    private async Task<BrokerSnapshot> BrokerAsync(int id, bool hasRates, Dictionary<PartitionName, LogSnapshot[]> logs)
+    private async Task<BrokerReport> AskAsync(int id, JournalEntry[] journal)
     {
-        var unknown = new BrokerSnapshot(id, _racks[id], IsUp: true, []);
+        var report = new BrokerReport(id) { HasRates = journal.OfType<RateEntry>().Any(rate => rate.Broker == $"{id}") };
         try
         {
             await brokers.SendAsync(id, ApiKey.ListOffsets, version =>
             {
-                hasRates |= version < ModernListOffsets;
+                report.HasRates |= version < ModernListOffsets;
                 return new ListOffsetsRequest { ReplicaId = -1 };
             }).ConfigureAwait(false);
-            string[] ours = [Balancer.ThrottleSetting, Balancer.ExcludeSetting];
-            var settings = await SettingsAsync(id, $"{id}", [TieredBroker, RemoteStore, .. Throttles.Rates, .. ours]).ConfigureAwait(false);
-            foreach (var setting in settings.Where(setting => setting.Value is not null && ours.Contains(setting.Name)))
-            {
-                _balancerSettings[setting.Name] = setting.Value!;
-            }
-
+            List<string> keys = [TieredBroker, RemoteStore, .. Throttles.Rates, .. BalancerKeys];
+            report.Settings = await SettingsAsync(id, $"{id}", keys).ConfigureAwait(false);
             var response = await brokers.SendAsync(id, new DescribeLogDirsRequest { Topics = null }).ConfigureAwait(false);
             BalancingException.ThrowIfFailed(response.ErrorCode, $"describe the log directories of broker {id}");
-            var own = settings.Where(static setting => setting.ConfigSource == DynamicBrokerSource);
-            return unknown with
-            {
-                Disks = [.. response.Results.OrderBy(static r => r.LogDir, StringComparer.Ordinal).Select(r => DiskOf(id, r, logs))],
-                HasTieredStorage = settings.Exists(static setting => setting is { Name: TieredBroker, Value: "true" } or { Name: RemoteStore, Value: not "" }),
-                Overrides = [.. own.Select(static setting => setting.Name)],
-                OwnRates = hasRates ? own.ToDictionary(static setting => setting.Name, static setting => setting.Value) : null,
-            };
+            report.Directories = response.Results;
+            return report;
         }
         catch (BalancingException failure) when (failure.IsRetriable)
         {
-            return unknown;
+            return report;
         }
+    }
+
+    private BrokerSnapshot BrokerOf(BrokerReport report, Dictionary<PartitionName, LogSnapshot[]> logs)
+    {
+        var settings = report.Settings;
+        foreach (var setting in settings.Where(static setting => setting.Value is not null && BalancerKeys.Contains(setting.Name)))
+        {
+            _balancerSettings[setting.Name] = setting.Value!;
+        }
+
+        var unknown = new BrokerSnapshot(report.Id, _racks[report.Id], IsUp: true, []);
+        var own = settings.Where(static setting => setting.ConfigSource == DynamicBrokerSource);
+        return report.Directories is not { } directories ? unknown : unknown with
+        {
+            Disks = [.. directories.OrderBy(static r => r.LogDir, StringComparer.Ordinal).Select(r => DiskOf(report.Id, r, logs))],
+            HasTieredStorage = settings.Exists(static setting =>
+                setting is { Name: TieredBroker, Value: "true" } or { Name: RemoteStore, Value: not "" }),
+            Overrides = [.. own.Select(static setting => setting.Name)],
+            OwnRates = report.HasRates ? own.ToDictionary(static setting => setting.Name, static setting => setting.Value) : null,
+        };
     }
 
     private static DiskSnapshot DiskOf(
@@ -304,4 +317,15 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
             }),
         ],
     };
+
+    /// <summary>What one broker has told so far.</summary>
+    private sealed record BrokerReport(int Id)
+    {
+        public bool HasRates { get; set; }
+
+        public List<DescribeConfigsResponse.DescribeConfigsResourceResult> Settings { get; set; } = [];
+
+        /// <summary>Null if the broker has not responded.</summary>
+        public List<DescribeLogDirsResponse.DescribeLogDirsResult>? Directories { get; set; }
+    }
 }

@@ -80,7 +80,7 @@ public sealed class BalancerSimulationTests
     {
         private readonly SimulatedBrokers _brokers;
         private readonly Task _running;
-        private TaskCompletionSource<(bool, bool)> _delivery = new();
+        private readonly Queue<TaskCompletionSource<(bool, bool)>> _deliveries = [];
 
         public Loop(SimulatedBrokers brokers)
         {
@@ -90,15 +90,16 @@ public sealed class BalancerSimulationTests
 
         public void Deliver(bool losesRequest, bool losesResponse)
         {
-            _delivery.SetResult((losesRequest, losesResponse));
+            _deliveries.Dequeue().SetResult((losesRequest, losesResponse));
             Assert.False(_running.IsCompleted, _running.Exception?.ToString());
         }
 
         public async Task<T> SendAsync<T>(int broker, ApiKey key, Func<short, IRequest<T>> request)
             where T : class, IResponse, IMessageType<T>, new()
         {
-            _delivery = new();
-            var (losesRequest, losesResponse) = await _delivery.Task;
+            var delivery = new TaskCompletionSource<(bool, bool)>();
+            _deliveries.Enqueue(delivery);
+            var (losesRequest, losesResponse) = await delivery.Task;
             var response = losesRequest || (broker > 0 && !_brokers.IsUp(broker)) ? null : (T)_brokers.Respond(broker, request(short.MaxValue));
             return response is null || losesResponse ? throw new BalancingException("No response.", isRetriable: true) : response;
         }
