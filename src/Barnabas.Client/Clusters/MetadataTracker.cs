@@ -178,15 +178,25 @@ public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAu
     {
         ImmutableDictionary<int, BrokerNode> brokers = View.Brokers;
         ImmutableDictionary<string, TopicView> topics = View.Topics;
-        foreach (LeaderHint hint in hints)
+        foreach (var ofTopic in hints.GroupBy(static hint => hint.Partition.Topic))
         {
-            BrokerNode? leader = nodes.GetValueOrDefault(hint.LeaderId) ?? brokers.GetValueOrDefault(hint.LeaderId);
-            if (leader is not null && topics.GetValueOrDefault(hint.Partition.Topic) is { } topic && topic.Find(hint.Partition.Partition) is { } known && hint.LeaderEpoch > known.LeaderEpoch)
+            // The partitions are copied once, because one response may have hints for thousands.
+            TopicView? topic = topics.GetValueOrDefault(ofTopic.Key);
+            PartitionView[]? partitions = null;
+            foreach (LeaderHint hint in ofTopic.Where(hint => topic?.Find(hint.Partition.Partition) is not null))
             {
-                PartitionView next = known with { LeaderId = hint.LeaderId, LeaderEpoch = hint.LeaderEpoch, Error = ErrorCode.None };
-                topics = topics.SetItem(topic.Name, topic with { Partitions = topic.Partitions.SetItem(hint.Partition.Partition, next) });
-                brokers = brokers.SetItem(leader.Id, leader);
+                int index = hint.Partition.Partition;
+                PartitionView known = partitions?[index] ?? topic!.Partitions[index];
+                BrokerNode? leader = nodes.GetValueOrDefault(hint.LeaderId) ?? brokers.GetValueOrDefault(hint.LeaderId);
+                if (leader is not null && hint.LeaderEpoch > known.LeaderEpoch)
+                {
+                    partitions ??= [.. topic!.Partitions];
+                    partitions[index] = known with { LeaderId = hint.LeaderId, LeaderEpoch = hint.LeaderEpoch, Error = ErrorCode.None };
+                    brokers = brokers.SetItem(leader.Id, leader);
+                }
             }
+
+            topics = partitions is null ? topics : topics.SetItem(topic!.Name, topic with { Partitions = [.. partitions] });
         }
 
         if (ReferenceEquals(topics, View.Topics))

@@ -332,6 +332,29 @@ public sealed class AdminCallTests : IAsyncDisposable
         Assert.Equal(["fake-1", ""], topic.Partitions[0].Replicas.Select(static node => node.Host));
     }
 
+    [Theory]
+    [InlineData(700)]
+    [InlineData(2000)]
+    public async Task Pages_of_many_topics_repeat_only_the_next_names(int topicsPerPage)
+    {
+        string[] names = [.. Enumerable.Range(0, 5000).Select(static number => $"t{number}")];
+        int mostNames = 0;
+        _cluster.On<DescribeTopicPartitionsRequest>(request =>
+        {
+            mostNames = Math.Max(mostNames, request.Topics.Count);
+            var response = new DescribeTopicPartitionsResponse();
+            request.Topics.Take(topicsPerPage).ToList().ForEach(topic => response.Topics.Add(
+                new() { Name = topic.Name, Partitions = [new() { LeaderId = 1, ReplicaNodes = [1], IsrNodes = [1] }] }));
+            response.NextCursor = request.Topics.ElementAtOrDefault(topicsPerPage) is { } next ? new() { TopicName = next.Name } : null;
+            return response;
+        });
+
+        var topics = await _time.RunAsync(_admin.DescribeTopicsAsync(names, cancellation: Token));
+
+        Assert.All(names, name => Assert.Single(topics[name].Value.Partitions));
+        Assert.Equal(2000, mostNames);
+    }
+
     [Fact]
     public async Task Topic_on_a_broker_that_has_just_joined_is_described_with_its_address_and_rack()
     {

@@ -11,6 +11,7 @@ namespace Barnabas.Client.Administration.Topics;
 /// <summary>Calls that list and describe topics. Thread-safe.</summary>
 internal sealed class TopicDescriptionCalls(CallRunner runner)
 {
+    private const int MinNamesPerPage = 1000;
     private const short FirstMetadataWithOperations = 8;
 
     public async Task<ImmutableArray<TopicListing>> ListAsync(ListTopicsOptions options, CancellationToken cancellation) => ImmutableCollectionsMarshal.AsImmutableArray(await runner.RunAsync(
@@ -97,11 +98,13 @@ internal sealed class TopicDescriptionCalls(CallRunner runner)
         DescribeTopicPartitionsRequest.CursorData? cursor = null;
         do
         {
+            // Every page repeats the names, so it gets no more than it has room for.
+            int asked = Math.Min(names.Count, Math.Max(options.PartitionsPerAnswer, MinNamesPerPage));
             var response = await ask.SendAsync(new DescribeTopicPartitionsRequest
             {
                 Cursor = cursor,
                 ResponsePartitionLimit = options.PartitionsPerAnswer,
-                Topics = [.. names.Select(static name => new DescribeTopicPartitionsRequest.TopicRequest { Name = name })],
+                Topics = [.. names.Take(asked).Select(static name => new DescribeTopicPartitionsRequest.TopicRequest { Name = name })],
             }).ConfigureAwait(false);
             if (!areNodesCurrent && !ReplicasIn(response).All(nodes.ContainsKey))
             {
@@ -124,9 +127,10 @@ internal sealed class TopicDescriptionCalls(CallRunner runner)
 
             cursor = response.NextCursor is { } next ? new() { TopicName = next.TopicName, PartitionIndex = next.PartitionIndex } : null;
             // Topics before the cursor have been described completely.
-            names.RemoveAll(name => cursor is not null && string.CompareOrdinal(name, cursor.TopicName) < 0);
+            int done = cursor is null ? asked : names.TakeWhile(name => string.CompareOrdinal(name, cursor.TopicName) < 0).Count();
+            names.RemoveRange(0, done);
         }
-        while (cursor is not null);
+        while (names.Count > 0);
         foreach (TopicDescription topic in described.Values)
         {
             ask.Set(topic.Name, topic);
