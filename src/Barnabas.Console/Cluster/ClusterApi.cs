@@ -13,6 +13,7 @@ namespace Barnabas.WebConsole.Cluster;
 internal static class ClusterApi
 {
     private const int MaxLaggingGroups = 5;
+    private const int MaxTroubles = 10_000;
 
     public static async Task<object> DescribeAsync(ApiCall call, BalanceJobs jobs)
     {
@@ -44,7 +45,10 @@ internal static class ClusterApi
             ["brokers"] = BrokersOf(survey, status),
             ["mayDescribe"] = survey.ClusterRights.Allow(AclOperation.Describe),
             ["mayDrain"] = survey.ClusterRights.Allow(AclOperation.Alter),
-            ["troubles"] = status.Troubles,
+            ["troubles"] = status.Partitions.Troubles.Take(MaxTroubles).ToArray(),
+            ["offline"] = status.Partitions.CountOf(PartitionState.Offline),
+            ["unreachable"] = status.Partitions.CountOf(PartitionState.Unreachable),
+            ["underReplicated"] = status.Partitions.CountOf(PartitionState.UnderReplicated),
             ["job"] = jobs.StatusFor(call.Session),
             ["moves"] = status.Controller.Moves.Select(pair => Progress(pair.Key, pair.Value, survey.Find(pair.Key.Topic, pair.Key.Index))),
             ["traffic"] = !status.HasAllReports ? null : status.Reports.Select(

@@ -7,7 +7,10 @@ namespace Barnabas.WebConsole.Surveys;
 /// <summary>Shares the checks of the cluster's status between a user's tabs. Thread-safe.</summary>
 internal sealed class StatusCache(AdminOptions options) : IAsyncDisposable
 {
-    private static readonly TimeSpan ShelfLife = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan MinShelfLife = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>Every check reads the metadata of all partitions.</summary>
+    private static readonly TimeSpan ShelfLifePerPartition = TimeSpan.FromMicroseconds(20);
 
     private readonly Lock _gate = new();
     private StatusCheck? _check;
@@ -20,7 +23,7 @@ internal sealed class StatusCache(AdminOptions options) : IAsyncDisposable
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if (_latest is null || (_latest.IsCompleted && options.Time.GetElapsedTime(_began) > ShelfLife))
+            if (_latest is null || (_latest.IsCompleted && options.Time.GetElapsedTime(_began) > ShelfLifeOf(_latest)))
             {
                 StatusCheck check = _check ??= new StatusCheck(options, RandomFactory.New()) { WithTraffic = true };
                 _began = options.Time.GetTimestamp();
@@ -48,5 +51,11 @@ internal sealed class StatusCache(AdminOptions options) : IAsyncDisposable
         }
 
         return _check?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
+
+    private static TimeSpan ShelfLifeOf(Task<ClusterStatus> check)
+    {
+        TimeSpan bySize = check.IsCompletedSuccessfully ? ShelfLifePerPartition * check.Result.Topics.Values.Sum() : TimeSpan.Zero;
+        return bySize > MinShelfLife ? bySize : MinShelfLife;
     }
 }

@@ -51,7 +51,8 @@ internal sealed class Survey
         ClusterRights = await checking;
         bool mayDescribe = ClusterRights.Allow(AclOperation.Describe);
         await AskEachAsync(mayDescribe ? brokers : [], AskSizesAsync);
-        await AskEachAsync(brokers, AskBoundsAsync);
+        var byLeader = Partitions.ToLookup(static partition => partition.Leader);
+        await AskEachAsync(brokers, broker => AskBoundsAsync(broker, byLeader[broker.Id]));
         Brokers = brokers.ToDictionary(static broker => broker.Id);
         ForgetUntold();
         BrokerFacts? controller = mayDescribe ? brokers.Find(broker => broker.Id == Controller) : null;
@@ -116,9 +117,9 @@ internal sealed class Survey
         }
     }
 
-    private async Task AskBoundsAsync(BrokerFacts broker)
+    private async Task AskBoundsAsync(BrokerFacts broker, IEnumerable<PartitionFacts> partitions)
     {
-        foreach (var led in Partitions.Where(partition => partition.Leader == broker.Id).Chunk(BrokerCalls.ItemsPerRequest))
+        foreach (var led in partitions.Chunk(BrokerCalls.ItemsPerRequest))
         {
             broker.Fault ??= await _calls.FindBoundsAsync(led);
             if (broker is { Fault: null, Directories: not null, ReportsRemoteSizes: false })

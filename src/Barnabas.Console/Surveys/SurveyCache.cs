@@ -10,6 +10,9 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
 
     private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(0.5), MaxLife = TimeSpan.FromSeconds(4), MaxUnused = TimeSpan.FromMinutes(1);
 
+    /// <summary>Raises <see cref="MaxLife"/> to a minute at a million partitions, where a round takes several seconds.</summary>
+    private static readonly TimeSpan MaxLifePerPartition = TimeSpan.FromMicroseconds(60);
+
     /// <summary>How long after a change a broker may still respond with the old state.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(1);
 
@@ -65,7 +68,8 @@ internal sealed class SurveyCache(BrokerCalls calls, TimeProvider time)
         var began = Now;
         await survey.UpdateAsync(began - _taken);
         var now = Now;
-        (_taken, _expires) = (began, now + TimeSpan.FromTicks(Math.Clamp((now - began).Ticks * ReuseFactor, ShortestLife.Ticks, MaxLife.Ticks)));
+        long maxTicks = Math.Max(MaxLife.Ticks, MaxLifePerPartition.Ticks * survey.Topics.Sum(static topic => topic.Partitions.Length));
+        (_taken, _expires) = (began, now + TimeSpan.FromTicks(Math.Clamp((now - began).Ticks * ReuseFactor, ShortestLife.Ticks, maxTicks)));
         return survey;
     }
 }

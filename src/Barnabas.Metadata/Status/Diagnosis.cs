@@ -16,15 +16,14 @@ internal sealed class Diagnosis
     public Diagnosis(ClusterFacts facts)
     {
         _facts = facts;
-        var partitions = new PartitionDiagnosis(facts);
-        Troubles = partitions.Troubles;
-        Problems = Problem.Merge([.. OfQuorum(), .. OfNodes(), .. facts.Reported.Where(IsNews), .. partitions.Problems()]);
+        Partitions = new PartitionDiagnosis(facts);
+        Problems = Problem.Merge([.. OfQuorum(), .. OfNodes(), .. facts.Reported.Where(IsNews), .. Partitions.Problems()]);
     }
 
     /// <summary>The worst first.</summary>
     public IReadOnlyList<Problem> Problems { get; }
 
-    public IReadOnlyList<Trouble> Troubles { get; }
+    public PartitionDiagnosis Partitions { get; }
 
     private static Problem Unreachable(string role, int id) => ProblemKind.NodeUnreachable.Of(
         $"{role} {id} cannot be reached.", $"Start node {id}. If it is running, check its log and the network.") with
@@ -38,13 +37,14 @@ internal sealed class Diagnosis
 
     private IEnumerable<Problem> OfNodes()
     {
+        var missing = _facts.Partitions
+            .SelectMany(static partition => partition.Replicas, static (partition, broker) => (Broker: broker, Partition: partition))
+            .Where(replica => _facts.StateOf(replica.Broker) != BrokerState.Up)
+            .ToLookup(static replica => replica.Broker, static replica => replica.Partition);
         foreach (var (id, state) in _facts.Brokers.Where(static one => one.Value != BrokerState.Up).OrderBy(static one => one.Key))
         {
-            Problem problem = state == BrokerState.Down ? Down(id) : Unreachable("Broker", id);
-            yield return problem with
-            {
-                Partitions = [.. from partition in _facts.Partitions where partition.Replicas.Contains(id) select partition.Id],
-            };
+            Problem problem = state == BrokerState.Down ? Down(id, missing[id]) : Unreachable("Broker", id);
+            yield return problem with { Partitions = [.. missing[id].Select(static partition => partition.Id)] };
         }
 
         foreach (int id in _facts.SilentControllers)
@@ -53,11 +53,11 @@ internal sealed class Diagnosis
         }
     }
 
-    private Problem Down(int id)
+    private Problem Down(int id, IEnumerable<PartitionFact> partitions)
     {
         string retire = $"barnabas drain --broker {id}{(_facts.Voters is null ? "" : " --unregister")}";
         string fix = $"Start node {id}. If its data is lost, replace the node: see docs/operate/nodes.md."
-            + (CanDrain(id) ? $" To go on with one broker fewer, run `{retire}`." : "");
+            + (CanDrain(partitions) ? $" To go on with one broker fewer, run `{retire}`." : "");
         return ProblemKind.BrokerDown.Of($"Broker {id} is down.", fix) with
         {
             Nodes = [id],
@@ -66,10 +66,10 @@ internal sealed class Diagnosis
     }
 
     /// <summary>A drain needs a controller, a leader to copy from, and a running broker for each replica.</summary>
-    private bool CanDrain(int id)
+    private bool CanDrain(IEnumerable<PartitionFact> partitions)
     {
         int running = _facts.Brokers.Count(static broker => broker.Value == BrokerState.Up);
-        return !_facts.LacksController && _facts.Partitions.Where(partition => partition.Replicas.Contains(id)).All(partition =>
+        return !_facts.LacksController && partitions.All(partition =>
             _facts.StateOf(partition.Leader) == BrokerState.Up && partition.Replicas.Count - partition.Adding.Count <= running);
     }
 

@@ -8,7 +8,7 @@ internal sealed class PartitionDiagnosis
 
     private readonly ClusterFacts _facts;
     private readonly ILookup<(int Broker, PartitionName Id), string> _causes;
-    private readonly (PartitionFact Partition, Trouble Trouble)[] _found;
+    private readonly PartitionFact[] _troubled;
 
     public PartitionDiagnosis(ClusterFacts facts)
     {
@@ -19,48 +19,56 @@ internal sealed class PartitionDiagnosis
                      from id in problem.Partitions
                      select (Replica: (node, id), problem.Text);
         _causes = causes.ToLookup(static cause => cause.Replica, static cause => cause.Text);
-        _found = [.. facts.Partitions.Where(IsTroubled).Select(partition => (partition, TroubleOf(partition)))];
-        Troubles = Array.ConvertAll(_found, static found => found.Trouble);
+        _troubled = [.. facts.Partitions.Where(IsTroubled)];
     }
 
-    public IReadOnlyList<Trouble> Troubles { get; }
+    /// <summary>The worst first. Each is put into words only when it is read, because there may be a million.</summary>
+    public IEnumerable<Trouble> Troubles => _troubled.OrderBy(StateOf).Select(TroubleOf);
+
+    public int CountOf(PartitionState state) => _troubled.Count(partition => StateOf(partition) == state);
+
+    /// <summary>Returns the kind of the problem that lists a partition, or null if none of these problems does.</summary>
+    public ProblemKind? KindOf(PartitionFact partition) => partition switch
+    {
+        _ when !IsTroubled(partition) => null,
+        _ when StateOf(partition) == PartitionState.Offline => ProblemKind.PartitionsOffline,
+        { IsBelowMinIsr: true } => ProblemKind.PartitionsBelowMinIsr,
+        _ => IsBehindWithoutCause(partition) ? ProblemKind.PartitionsUnderReplicated : null,
+    };
 
     public IEnumerable<Problem> Problems() => new[]
     {
         Summarize(
             ProblemKind.PartitionsOffline,
-            partition => StateOf(partition) == PartitionState.Offline,
             "offline: clients can neither write nor read there",
             static id => $"Bring back the missing replicas. If they are lost, `barnabas why partition {id}` shows how to go on."),
         Summarize(
             ProblemKind.PartitionsBelowMinIsr,
-            partition => StateOf(partition) != PartitionState.Offline && partition.IsBelowMinIsr,
             "below min.insync.replicas: producers with acks=all cannot write there",
             static id => "Bring back the missing replicas. To accept writes with fewer copies meanwhile, at the risk of losing "
                 + $"them, run `barnabas topics set {id.Topic} min.insync.replicas=1`."),
         Summarize(
             ProblemKind.PartitionsUnderReplicated,
-            IsBehindWithoutCause,
             "under-replicated",
             static id => "Replicas catch up by themselves after a restart. Otherwise check the follower's log and network, "
                 + $"and run `barnabas why partition {id}`."),
     }.OfType<Problem>();
 
-    private Problem? Summarize(ProblemKind kind, Predicate<PartitionFact> applies, string state, Func<PartitionName, string> fix)
+    private Problem? Summarize(ProblemKind kind, string state, Func<PartitionName, string> fix)
     {
-        var found = _found.Where(one => applies(one.Partition)).OrderBy(static one => one.Partition.IsInternal).ToArray();
+        var found = _troubled.Where(one => ReferenceEquals(KindOf(one), kind)).OrderBy(static one => one.IsInternal).ToArray();
         if (found is [])
         {
             return null;
         }
 
         string text = $"{StatusWords.Counted(found.Length, "partition")} {(found.Length == 1 ? "is" : "are")} {state}.";
-        ThrottleFact? throttle = found.SelectMany(static one => one.Partition.Throttles).FirstOrDefault();
-        return kind.Of(text, throttle is null ? fix(found[0].Partition.Id) : $"{throttle.Text} {throttle.Fix}") with
+        ThrottleFact? throttle = found.SelectMany(static one => one.Throttles).FirstOrDefault();
+        return kind.Of(text, throttle is null ? fix(found[0].Id) : $"{throttle.Text} {throttle.Fix}") with
         {
-            SinceMs = found.Min(static one => one.Partition.SinceMs),
-            Partitions = [.. found.Select(static one => one.Partition.Id)],
-            Details = [.. found.SelectMany(static one => one.Trouble.Reasons).Distinct()],
+            SinceMs = found.Min(static one => one.SinceMs),
+            Partitions = [.. found.Select(static one => one.Id)],
+            Details = [.. found.SelectMany(ReasonsOf).Distinct().Take(Problem.MaxDetails)],
         };
     }
 
@@ -71,8 +79,10 @@ internal sealed class PartitionDiagnosis
 
     /// <summary>A cause with an entry of its own already lists the partition. Without a controller, no ISR can grow.</summary>
     private bool IsBehindWithoutCause(PartitionFact partition) =>
-        StateOf(partition) == PartitionState.UnderReplicated && !partition.IsBelowMinIsr && !_facts.LacksController
-        && MissingOf(partition).Except(partition.Adding).Any(broker => CauseOf(partition, broker) is null);
+        StateOf(partition) == PartitionState.UnderReplicated && !_facts.LacksController
+        && MissingOf(partition).Any(broker => _facts.StateOf(broker) == BrokerState.Up
+            && !partition.Adding.Contains(broker)
+            && CauseOf(partition, broker) is null);
 
     private PartitionState StateOf(PartitionFact partition) => _facts.StateOf(partition.Leader) switch
     {
@@ -81,16 +91,14 @@ internal sealed class PartitionDiagnosis
         _ => PartitionState.Offline,
     };
 
-    private Trouble TroubleOf(PartitionFact partition)
+    private Trouble TroubleOf(PartitionFact partition) =>
+        new(partition.Id.Topic, partition.Id.Index, partition.IsInternal, StateOf(partition), [.. ReasonsOf(partition)]);
+
+    private IEnumerable<string> ReasonsOf(PartitionFact partition)
     {
         var reasons = MissingOf(partition).Order().Select(broker => CauseOf(partition, broker) ?? SymptomOf(partition, broker))
             .Concat(partition.Throttles.Select(static throttle => throttle.Text));
-        if (partition.Awaited is { } awaited)
-        {
-            reasons = reasons.Append($"The election waits for {awaited}.");
-        }
-
-        return new Trouble(partition.Id.Topic, partition.Id.Index, partition.IsInternal, StateOf(partition), [.. reasons]);
+        return partition.Awaited is { } awaited ? reasons.Append($"The election waits for {awaited}.") : reasons;
     }
 
     private IEnumerable<int> MissingOf(PartitionFact partition) => partition.Replicas.Where(

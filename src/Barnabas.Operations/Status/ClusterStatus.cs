@@ -15,7 +15,7 @@ internal sealed class ClusterStatus(ClusterFacts facts)
     /// <summary>The worst first.</summary>
     public IReadOnlyList<Problem> Problems => _diagnosis.Problems;
 
-    public IReadOnlyList<Trouble> Troubles => _diagnosis.Troubles;
+    public PartitionDiagnosis Partitions => _diagnosis.Partitions;
 
     /// <summary>What could not be checked, and why. A cluster is healthy only if this is empty too.</summary>
     public required IReadOnlyList<string> Unchecked { get; init; }

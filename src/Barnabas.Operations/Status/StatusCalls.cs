@@ -1,7 +1,9 @@
+using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Operations.Status;
@@ -11,6 +13,7 @@ internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeP
 {
     private const int MaxAttempts = 4;
     private const int MaxPrepared = 5;
+    private const int AllTopicsTimeoutFactor = 8;
 
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(130);
 
@@ -21,18 +24,19 @@ internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeP
     public Task<Attempt<T>> AskAsync<TResponse, T>(
         int broker, ApiKey key, Func<short, IRequest<TResponse>> request, Func<TResponse, T?> read, short highestVersion = short.MaxValue)
         where TResponse : class, IResponse, IMessageType<TResponse>, new()
-        where T : class => TryAsync(timeout, async limit =>
-        {
-            if (!cluster.View.Brokers.ContainsKey(broker))
-            {
-                await cluster.RefreshAsync(limit).ConfigureAwait(false);
-            }
+        where T : class => AskAsync(broker, key, request, read, highestVersion, longerTimeout: null);
 
-            // A broker holds these while there is no controller, and with them all later requests on their connection.
-            bool mayBeHeld = key is ApiKey.DescribeQuorum or ApiKey.ListPartitionReassignments;
-            using var answer = await cluster.AskAsync(broker, key, request, limit, highestVersion, isCoordination: mayBeHeld).ConfigureAwait(false);
-            return read(answer.Response);
-        });
+    /// <summary>
+    /// Describing a million partitions takes seconds, so this waits longer. It is meant for a broker that has just
+    /// responded, and holds up the later requests to that broker.
+    /// </summary>
+    public Task<Attempt<MetadataResponse>> AllTopicsAsync(int broker) => AskAsync<MetadataResponse, MetadataResponse>(
+        broker,
+        ApiKey.Metadata,
+        static version => TopicMetadata.RequestFor(null, version),
+        static response => response,
+        short.MaxValue,
+        AllTopicsTimeoutFactor * timeout);
 
     /// <summary>
     /// Opens the connections for requests that may be held, before it is known which broker gets them. In a large cluster
@@ -52,6 +56,23 @@ internal sealed class StatusCalls(ClusterClient cluster, TimeSpan timeout, TimeP
 
     public Task<Attempt<BrokerVersions>> VersionsAsync(int broker) =>
         TryAsync<BrokerVersions>(timeout, async limit => await cluster.VersionsAsync(broker, limit).ConfigureAwait(false));
+
+    private Task<Attempt<T>> AskAsync<TResponse, T>(
+        int broker, ApiKey key, Func<short, IRequest<TResponse>> request, Func<TResponse, T?> read, short highestVersion, TimeSpan? longerTimeout)
+        where TResponse : class, IResponse, IMessageType<TResponse>, new()
+        where T : class => TryAsync(longerTimeout ?? timeout, async limit =>
+        {
+            if (!cluster.View.Brokers.ContainsKey(broker))
+            {
+                await cluster.RefreshAsync(limit).ConfigureAwait(false);
+            }
+
+            // A broker holds these while there is no controller, and with them all later requests on their connection.
+            bool mayBeHeld = key is ApiKey.DescribeQuorum or ApiKey.ListPartitionReassignments;
+            using var answer = await cluster.AskAsync(broker, key, request, limit, highestVersion, longerTimeout, isCoordination: mayBeHeld)
+                .ConfigureAwait(false);
+            return read(answer.Response);
+        });
 
     /// <summary>For some seconds after losing the quorum, a broker keeps closing its clients' connections.</summary>
     private async Task<T> ReconnectingAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken limit)

@@ -1,4 +1,3 @@
-using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Status;
 using Barnabas.Protocol.Apis;
@@ -29,11 +28,10 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         int source = await FindSourceAsync().ConfigureAwait(false);
         bool hasQuorum = (await calls.VersionsAsync(source).ConfigureAwait(false)).Require().Find(ApiKey.DescribeQuorum) is not null;
 
-        // These share one round trip.
-        var reading = calls.AskAsync<MetadataResponse, MetadataResponse>(
-            source, ApiKey.Metadata, static version => TopicMetadata.RequestFor(null, version), static response => response);
+        // These share one round trip. The largest response comes last, so that it delays no other.
         var listing = FencedAsync(source);
         var explaining = ReportOf(source) is null ? Task.FromResult(default(Attempt<StatusReply>)) : AskAsync(source, isForCluster: true);
+        var reading = calls.AllTopicsAsync(source);
         Task<ControllerView>? asking = hasQuorum && !KnowsNoLeader ? QuorumAsync(source) : null;
         await Task.WhenAll(reading, listing, explaining, asking ?? Task.CompletedTask).ConfigureAwait(false);
 

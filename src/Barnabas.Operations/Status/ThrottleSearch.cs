@@ -44,7 +44,11 @@ internal sealed class ThrottleSearch(StatusCalls calls, IReadOnlyDictionary<int,
     /// <summary>The running followers that are out of sync, and their leader. A reassignment's new replicas are throttled on purpose.</summary>
     private IEnumerable<(int Broker, Side Side)> ReplicasOf(PartitionFact partition)
     {
-        int[] behind = [.. partition.Replicas.Except(partition.Isr).Except(partition.Adding).Except(partition.Offline).Where(IsUp)];
+        int[] behind =
+        [
+            .. partition.Replicas.Where(
+                id => IsUp(id) && !partition.Isr.Contains(id) && !partition.Adding.Contains(id) && !partition.Offline.Contains(id)),
+        ];
         return behind is [] || !IsUp(partition.Leader) ? [] : [.. behind.Select(static id => (id, Follower)), (partition.Leader, Leader)];
     }
 

@@ -58,7 +58,7 @@ public sealed class DiagnosisTests
         var diagnosis = new Diagnosis(new ClusterFacts(AllUp, [partition]) { Reported = [full] });
 
         Assert.Equal("disk-full", Assert.Single(diagnosis.Problems).Code);
-        Assert.Equal(["The disk is full."], Assert.Single(diagnosis.Troubles).Reasons);
+        Assert.Equal(["The disk is full."], Assert.Single(diagnosis.Partitions.Troubles).Reasons);
         Assert.Equal(["The replica on broker 2 is offline."], Assert.Single(new Diagnosis(new ClusterFacts(AllUp, [partition])).Problems).Details);
     }
 
@@ -73,6 +73,29 @@ public sealed class DiagnosisTests
         Problem down = Assert.Single(new Diagnosis(new ClusterFacts(brokers, [partition])).Problems, static one => one.Is(ProblemKind.BrokerDown));
 
         Assert.Equal(isOffered, down.Fix.Contains("barnabas drain"));
+    }
+
+    [Fact]
+    public void One_partition_of_each_kind_gives_the_same_kinds_of_problems_as_all_and_offline_ones_come_first()
+    {
+        var brokers = new Dictionary<int, BrokerState>(AllUp) { [3] = BrokerState.Down };
+        PartitionFact[] partitions =
+        [
+            .. Enumerable.Range(0, 40).Select(static index => (index % 4) switch
+            {
+                0 => new PartitionFact(new PartitionName("orders", index), 1, [1, 2, 3], [1, 2]),
+                1 => new PartitionFact(new PartitionName("orders", index), 1, [1, 2], [1]),
+                2 => new PartitionFact(new PartitionName("orders", index), 1, [1, 3], [1]) { IsBelowMinIsr = true },
+                _ => new PartitionFact(new PartitionName("orders", index), -1, [3], [3]),
+            }),
+        ];
+        var all = new Diagnosis(new ClusterFacts(brokers, partitions));
+        var few = new Diagnosis(new ClusterFacts(brokers, [.. partitions.DistinctBy(all.Partitions.KindOf)]));
+
+        Assert.Equal(4, all.Problems.Count);
+        Assert.Equal(all.Problems.Select(static problem => problem.Code), few.Problems.Select(static problem => problem.Code));
+        Assert.Equal(30, all.Partitions.CountOf(PartitionState.UnderReplicated));
+        Assert.All(all.Partitions.Troubles.Take(10), static trouble => Assert.Equal(PartitionState.Offline, trouble.State));
     }
 
     [Fact]

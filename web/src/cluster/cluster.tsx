@@ -54,7 +54,11 @@ interface Description {
     /** True if the user's rights are unknown. */
     mayDescribe: boolean;
     mayDrain: boolean;
+    /** The worst ones; the three counts include all. */
     troubles: Trouble[];
+    offline: number;
+    unreachable: number;
+    underReplicated: number;
     moves: Move[];
     job: Job | null;
     unchecked: string[];
@@ -95,6 +99,9 @@ export function Cluster() {
                     mayDescribe,
                     mayDrain,
                     troubles,
+                    offline,
+                    unreachable,
+                    underReplicated,
                     moves,
                     job,
                     unchecked,
@@ -120,10 +127,10 @@ export function Cluster() {
                                 ),
                                 "Under-replicated": (
                                     <>
-                                        {alarm(troubles.filter(({ state }) => state === "UnderReplicated").length, "warn")} {lacksController && <Old />}
+                                        {alarm(underReplicated, "warn")} {lacksController && <Old />}
                                     </>
                                 ),
-                                Offline: alarm(troubles.filter(({ state }) => state === "Offline").length, "bad"),
+                                Offline: alarm(offline, "bad"),
                                 "Backup age": backup ? figure(backup.ageMs, age) : <span class="muted">No backup</span>,
                                 ...(mirror && { "Mirror age": figure(mirror.ageMs, age) }),
                             }}
@@ -138,7 +145,7 @@ export function Cluster() {
                         {brokers.length > 1 && !lacksController && <Balancing />}
                         {job && <JobStatus job={job} />}
                         {moves.length > 0 && <Moves moves={moves} />}
-                        {troubles.length > 0 && <Troubles troubles={troubles} isOld={lacksController} />}
+                        {troubles.length > 0 && <Troubles troubles={troubles} total={offline + unreachable + underReplicated} isOld={lacksController} />}
                         {session().hasHistory !== false && <RecentChanges />}
                         <Directories brokers={brokers} />
                         {hasQuorum && !lacksController && <Controllers controller={controller} voters={voters} />}

@@ -67,7 +67,9 @@ interface Disks {
     directories: { bytes: number; freeBytes: Figure }[] | null;
 }
 
-/** Shows each broker's fullest directory, because several may share a disk, whose free space must not count twice. */
+const maxDisks = 6;
+
+/** Shows the fullest brokers, each with its fullest directory, because several may share a disk, whose free space must not count twice. */
 export function DiskUse({ brokers }: { brokers: Disks[] }) {
     const bars = brokers.map(({ id, directories }) => {
         const uses = (directories ?? []).flatMap(({ bytes: used, freeBytes: free }) =>
@@ -76,7 +78,9 @@ export function DiskUse({ brokers }: { brokers: Disks[] }) {
         const fullest = uses.sort((a, b) => b.share - a.share)[0] ?? { share: 0, text: "unknown" };
         return { name: `Broker ${id}${uses.length > 1 ? ", fullest disk" : ""}`, ...fullest };
     });
-    return <Bars title="Disk use" bars={bars} empty="No brokers." />;
+    if (bars.length <= maxDisks) return <Bars title="Disk use" bars={bars} empty="No brokers." />;
+    const fullest = bars.toSorted((a, b) => b.share - a.share).slice(0, maxDisks);
+    return <Bars title={`Disk use: the fullest ${maxDisks} of ${bars.length} brokers`} bars={fullest} empty="" />;
 }
 
 export type Lagging = GroupSummary & { lag: number };

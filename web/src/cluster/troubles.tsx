@@ -2,7 +2,7 @@ import { Badge } from "../page/layout";
 import { href } from "../page/route";
 import { session } from "../page/session";
 import { Table, text } from "../page/table";
-import { count } from "../page/words";
+import { count, number } from "../page/words";
 import { byPartition } from "./moves";
 
 /** The worst first. */
@@ -47,9 +47,14 @@ function name({ topic, partition, partitions }: Row) {
     );
 }
 
-export const Troubles = ({ troubles, isOld }: { troubles: Trouble[]; isOld: boolean }) => (
+export const Troubles = ({ troubles, total, isOld }: { troubles: Trouble[]; total: number; isOld: boolean }) => (
     <>
         <h2>Partitions that lack replicas {isOld && <Old />}</h2>
+        {total > troubles.length && (
+            <p class="muted">
+                The table has {number(troubles.length)} of {count(total, "partition")}, the offline ones first.
+            </p>
+        )}
         <Table<Row>
             label="Partitions that lack replicas"
             rows={rowsOf(troubles)}

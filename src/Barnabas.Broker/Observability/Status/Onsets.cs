@@ -7,8 +7,13 @@ namespace Barnabas.Broker.Status;
 /// <summary>Remembers when the current problems began, in Unix milliseconds, as far as this process has seen. Thread-safe.</summary>
 internal sealed class Onsets(TimeProvider time)
 {
+    private const long Never = 0;
+
     private readonly ConcurrentDictionary<int, long> _brokers = new();
-    private readonly ConcurrentDictionary<(Guid Topic, int Index), long> _partitions = new();
+
+    /// <summary>By topic and index. The loss of a rack concerns all partitions, and an entry for each would cost ten times as much.</summary>
+    private readonly ConcurrentDictionary<Guid, long[]> _partitions = new();
+
     private volatile Dictionary<string, long> _firstSeen = [];
 
     public IReadOnlyDictionary<int, long> OfBrokers => _brokers;
@@ -17,7 +22,8 @@ internal sealed class Onsets(TimeProvider time)
         partition.Leader == PartitionRegistration.NoLeader || partition.Isr.Length < partition.Replicas.Length;
 
     /// <summary>When the partition last lost its leader or an in-sync replica.</summary>
-    public long? Of(Guid topic, int index) => _partitions.TryGetValue((topic, index), out long sinceMs) ? sinceMs : null;
+    public long? Of(Guid topic, int index) =>
+        _partitions.TryGetValue(topic, out long[]? times) && index < times.Length && times[index] != Never ? times[index] : null;
 
     /// <summary>Gives each undated problem the time of the first of the consecutive inspections that have found it.</summary>
     public List<Problem> Date(List<Problem> problems, long nowMs)
@@ -45,30 +51,40 @@ internal sealed class Onsets(TimeProvider time)
 
         foreach (var topic in change.Delta.Topics?.ChangedTopics.Values ?? [])
         {
-            foreach (var (index, now) in topic.PartitionChanges)
-            {
-                OnChange((topic.Id, index), topic.Image?.Partition(index), now, nowMs);
-            }
+            OnChange(topic, change.Image.Topics, nowMs);
         }
 
-        foreach (var topic in change.Delta.Topics?.DeletedTopics.Values ?? [])
+        foreach (Guid deleted in change.Delta.Topics?.DeletedTopics.Keys ?? [])
         {
-            for (int index = 0; index < topic.Partitions.Length; index++)
-            {
-                _partitions.TryRemove((topic.Id, index), out _);
-            }
+            _partitions.TryRemove(deleted, out _);
         }
     }
 
-    private void OnChange((Guid, int) key, PartitionRegistration? old, PartitionRegistration now, long nowMs)
+    private void OnChange(TopicDelta topic, TopicsImage after, long nowMs)
     {
-        if (!LacksReplicas(now))
+        long[] times = _partitions.GetValueOrDefault(topic.Id, []);
+        foreach (var (index, now) in topic.PartitionChanges)
         {
-            _partitions.TryRemove(key, out _);
-        }
-        else if (old is null || now.Isr.Length < old.Isr.Length || (now.Leader < 0 && old.Leader >= 0))
-        {
-            _partitions[key] = nowMs;
+            if (!LacksReplicas(now))
+            {
+                if (index < times.Length)
+                {
+                    times[index] = Never;
+                }
+            }
+            else if (HasWorsened(topic.Image?.Partition(index), now))
+            {
+                if (index >= times.Length)
+                {
+                    Array.Resize(ref times, after.Find(topic.Id)!.Partitions.Length);
+                    _partitions[topic.Id] = times;
+                }
+
+                times[index] = nowMs;
+            }
         }
     }
+
+    private static bool HasWorsened(PartitionRegistration? old, PartitionRegistration now) =>
+        old is null || now.Isr.Length < old.Isr.Length || (now.Leader < 0 && old.Leader >= 0);
 }

@@ -18,6 +18,8 @@ namespace Barnabas.Broker.Status;
 /// <summary>Runs the node's checks for <c>barnabas cluster status</c>, the console and the gauge of problems.</summary>
 internal sealed class StatusPart : BackgroundPart
 {
+    private const int MaxNotes = 10_000;
+
     private readonly NodeContext _node;
     private readonly INodeMetadata _metadata;
     private readonly PartitionTable _partitions;
@@ -104,17 +106,32 @@ internal sealed class StatusPart : BackgroundPart
         {
             reply.DownBrokers.AddRange(
                 _onsets.OfBrokers.Select(static down => new StatusReply.DownBroker { BrokerId = down.Key, SinceMs = down.Value }));
-            reply.Partitions.AddRange(LackingReplicas(image).Select(one => new StatusReply.PartitionNote
-            {
-                Topic = one.Topic.Name,
-                Index = one.Index,
-                SinceMs = _onsets.Of(one.Topic.Id, one.Index) ?? -1,
-                Awaited = inspection.Awaited.GetValueOrDefault(new PartitionName(one.Topic.Name, one.Index)),
-            }));
+            reply.Partitions.AddRange(NotesOf(image, inspection));
         }
 
         reply.Nodes.AddRange(others is null ? [] : await others.ConfigureAwait(false));
         return reply;
+    }
+
+    /// <summary>A problem shows only its earliest time, so the oldest partitions with a leader and without one are enough.</summary>
+    private IEnumerable<StatusReply.PartitionNote> NotesOf(MetadataImage image, Inspection inspection)
+    {
+        var notes = from one in LackingReplicas(image)
+                    select (
+                        Id: new PartitionName(one.Topic.Name, one.Index),
+                        HasLeader: one.State.Leader != PartitionRegistration.NoLeader,
+                        SinceMs: _onsets.Of(one.Topic.Id, one.Index));
+        return notes.GroupBy(static note => note.HasLeader)
+            .SelectMany(alike => alike
+                .OrderBy(note => inspection.Awaited.ContainsKey(note.Id) ? long.MinValue : note.SinceMs ?? long.MaxValue)
+                .Take(MaxNotes))
+            .Select(note => new StatusReply.PartitionNote
+            {
+                Topic = note.Id.Topic,
+                Index = note.Id.Index,
+                SinceMs = note.SinceMs ?? -1,
+                Awaited = inspection.Awaited.GetValueOrDefault(note.Id),
+            });
     }
 
     /// <summary>Counts the node's own problems and those that its metadata shows. Prometheus scrapes the other nodes too.</summary>
@@ -122,16 +139,20 @@ internal sealed class StatusPart : BackgroundPart
     {
         var (_, problems) = await InspectAsync(new StatusQuery { WithRestores = true }).ConfigureAwait(false);
         MetadataImage image = _metadata.Image;
-        PartitionFact[] partitions = [.. LackingReplicas(image).Select(one => FactOf(one.Topic, one.Index, one.State))];
-        var brokers = image.Cluster.Brokers.Keys.Union(partitions.SelectMany(static partition => partition.Replicas))
+        var lacking = LackingReplicas(image);
+        var brokers = image.Cluster.Brokers.Keys.Union(lacking.SelectMany(static one => one.State.Replicas))
             .ToDictionary(static id => id, id => image.Cluster.Broker(id) is { Fenced: false } ? BrokerState.Up : BrokerState.Down);
         var quorum = _metadata.Quorum;
-        var facts = new ClusterFacts(brokers, partitions)
+        var facts = new ClusterFacts(brokers, [])
         {
             Reported = problems,
             LacksController = quorum.Leader.LeaderId < 0,
             LastFetches = [.. quorum.Voters.Select(static voter => (voter.NodeId, voter.LastFetchTimestamp))],
         };
+
+        // All partitions of a kind make one problem, so the count needs only one of them.
+        var partitions = lacking.Select(one => FactOf(one.Topic, one.Index, one.State));
+        facts = facts with { Partitions = [.. partitions.DistinctBy(new PartitionDiagnosis(facts).KindOf)] };
         return
         [
             .. new Diagnosis(facts).Problems.CountBy(static problem => (problem.Code, problem.Severity))
