@@ -84,6 +84,24 @@ public sealed class MetadataHandlerTests
     }
 
     [Fact]
+    public void A_change_of_a_broker_describes_only_its_partitions_again()
+    {
+        var described = new DescribedTopics();
+        _controller.Start(2);
+        TopicImage topic = _controller.Create("orders", partitions: 2);
+        int affected = topic.Partitions[0].Leader == 2 ? 0 : 1;
+        var before = described.Of(_controller.Image, InMemoryController.Listener, 12)[0];
+
+        _controller.Start(3);
+        Assert.Same(before, described.Of(_controller.Image, InMemoryController.Listener, 12)[0]);
+
+        _controller.Heartbeat(2, wantFence: true);
+        var after = described.Of(_controller.Image, InMemoryController.Listener, 12)[0];
+        Assert.Equal([2], after.Partitions[affected].OfflineReplicas);
+        Assert.Same(before.Partitions[1 - affected], after.Partitions[1 - affected]);
+    }
+
+    [Fact]
     public void Shared_partitions_are_encoded_once_for_each_version()
     {
         _controller.Create("orders", partitions: 2);

@@ -32,9 +32,9 @@ public sealed class DescribeTopicPartitionsHandler(Func<MetadataImage> image, Fu
         bool isForAll = request.Topics.Count == 0;
         int limit = Math.Max(1, Math.Min(request.ResponsePartitionLimit, configuration().MaxRequestPartitionSizeLimit));
         var response = new DescribeTopicPartitionsResponse();
-        var names = NamesFrom(request, current).ToList();
+        List<string> names = [.. isForAll ? FirstVisible(context, request, current, limit) : Requested(request)];
         var refused = isForAll ? [] : context.TakeRefused(names, Right.DescribeTopic, static name => name);
-        foreach (string name in names.Where(name => !isForAll || context.Has(Right.DescribeTopic, name)))
+        foreach (string name in names)
         {
             if (limit == 0)
             {
@@ -72,16 +72,21 @@ public sealed class DescribeTopicPartitionsHandler(Func<MetadataImage> image, Fu
     private static bool IsMalformed(DescribeTopicPartitionsRequest request) => request.Cursor is { } cursor
         && (cursor.PartitionIndex < 0 || (request.Topics.Count > 0 && !request.Topics.Exists(topic => topic.Name == cursor.TopicName)));
 
-    private static IEnumerable<string> NamesFrom(DescribeTopicPartitionsRequest request, MetadataImage current)
-    {
-        var names = request.Topics.Count == 0 ? current.Topics.ByName.Keys : request.Topics.Select(static topic => topic.Name);
-        if (request.Cursor is { } cursor)
-        {
-            names = names.Where(name => string.CompareOrdinal(name, cursor.TopicName) >= 0);
-        }
+    private static IEnumerable<string> Requested(DescribeTopicPartitionsRequest request) => request.Topics
+        .Select(static topic => topic.Name)
+        .Where(name => IsFromCursorOn(request, name))
+        .Distinct(StringComparer.Ordinal)
+        .Order(StringComparer.Ordinal);
 
-        return names.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
-    }
+    /// <summary>Sorts only the names that a page needs: the cursor's topic may have no partition left, and one more begins the next page.</summary>
+    private static IEnumerable<string> FirstVisible(RequestContext context, DescribeTopicPartitionsRequest request, MetadataImage current, int limit) =>
+        current.Topics.ByName.Keys
+            .Where(name => IsFromCursorOn(request, name) && context.Has(Right.DescribeTopic, name))
+            .Order(StringComparer.Ordinal)
+            .Take(int.CreateSaturating(limit + 2L));
+
+    private static bool IsFromCursorOn(DescribeTopicPartitionsRequest request, string name) =>
+        request.Cursor is not { } cursor || string.CompareOrdinal(name, cursor.TopicName) >= 0;
 
     private static DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic Describe(TopicImage topic, int start, int end, ListenerView view)
     {

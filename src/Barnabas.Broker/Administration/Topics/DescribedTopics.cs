@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Barnabas.Broker.Listeners;
 using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Messages;
+using Description = Barnabas.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace Barnabas.Broker.Topics;
 
@@ -12,34 +12,65 @@ namespace Barnabas.Broker.Topics;
 /// </summary>
 internal sealed class DescribedTopics
 {
+    /// <summary>About 10 ms of work.</summary>
+    private const int MaxCheapPartitions = 10_000;
+
     private readonly ConcurrentDictionary<(string Listener, short Version), Snapshot> _snapshots = new();
 
-    /// <summary>Describes only those topics again that have changed, or all topics if a broker has changed.</summary>
-    public List<MetadataResponse.MetadataResponseTopic> Of(MetadataImage image, string listener, short version)
+    /// <summary>Whether <see cref="Of"/> may take too long for a thread that serves connections.</summary>
+    public bool IsCostly(MetadataImage image, string listener, short version)
     {
-        var key = (listener, TopicMetadata.OldestEquivalentOf(version));
-        Snapshot? known = _snapshots.GetValueOrDefault(key);
-        if (!ReferenceEquals(known?.Cluster, image.Cluster))
+        if (_snapshots.GetValueOrDefault(KeyOf(listener, version))?.Shows(image) == true)
         {
-            known = null;
+            return false;
         }
 
-        if (known is not null && ReferenceEquals(known.Topics, image.Topics))
+        int partitions = 0;
+        return image.Topics.ById.Values.Any(topic => (partitions += topic.Partitions.Length) > MaxCheapPartitions);
+    }
+
+    /// <summary>Describes only those partitions again that have changed, or that have a replica on a broker that has.</summary>
+    public List<Description> Of(MetadataImage image, string listener, short version)
+    {
+        var key = KeyOf(listener, version);
+        Snapshot known = _snapshots.GetValueOrDefault(key) ?? new Snapshot(image.Cluster, TopicsImage.Empty, []);
+        if (known.Shows(image))
         {
             return known.Descriptions;
         }
 
-        var metadata = new TopicMetadata(new ListenerView(image.Cluster, listener), version, authorizedOperations: null);
-        var unchanged = (known?.Descriptions ?? [])
-            .Where(old => ReferenceEquals(known!.Topics.Find(old.TopicId), image.Topics.Find(old.TopicId)))
-            .ToDictionary(static old => old.TopicId);
+        var view = new ListenerView(image.Cluster, listener);
+        var metadata = new TopicMetadata(view, version, authorizedOperations: null);
+        var earlier = known.Descriptions.ToDictionary(static old => old.TopicId);
+        HashSet<int> changedBrokers = view.BrokersThatDifferIn(known.Cluster);
+        Func<int, bool> isChanged = changedBrokers.Contains;
 
         // Topics are ordered by hash, and only the hashes of ids are the same in every process.
-        List<MetadataResponse.MetadataResponseTopic> descriptions =
-            [.. image.Topics.ById.Values.Select(topic => unchanged.GetValueOrDefault(topic.Id) ?? metadata.Shared(topic))];
+        List<Description> descriptions = [.. image.Topics.ById.Values.Select(Describe)];
         _snapshots[key] = new Snapshot(image.Cluster, image.Topics, descriptions);
         return descriptions;
+
+        Description Describe(TopicImage topic)
+        {
+            TopicImage? before = known.Topics.Find(topic.Id);
+            Description? old = earlier.GetValueOrDefault(topic.Id);
+            if (ReferenceEquals(before, topic) && (changedBrokers.Count == 0 || topic.Partitions.All(IsUntouched)))
+            {
+                return old!;
+            }
+
+            return metadata.Shared(topic, (index, now) =>
+                ReferenceEquals(before?.Partition(index), now) && IsUntouched(now) ? old!.Partitions[index] : null);
+        }
+
+        bool IsUntouched(PartitionRegistration partition) =>
+            !isChanged(partition.Leader) && !partition.Replicas.Any(isChanged) && !partition.Isr.Any(isChanged);
     }
 
-    private sealed record Snapshot(ClusterImage Cluster, TopicsImage Topics, List<MetadataResponse.MetadataResponseTopic> Descriptions);
+    private static (string, short) KeyOf(string listener, short version) => (listener, TopicMetadata.OldestEquivalentOf(version));
+
+    private sealed record Snapshot(ClusterImage Cluster, TopicsImage Topics, List<Description> Descriptions)
+    {
+        public bool Shows(MetadataImage image) => ReferenceEquals(Cluster, image.Cluster) && ReferenceEquals(Topics, image.Topics);
+    }
 }

@@ -7,6 +7,7 @@ using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Topics;
 
@@ -26,8 +27,12 @@ public sealed class MetadataHandler(
     private const short FirstVersionWithRequestedIds = 12;
 
     private readonly DescribedTopics _described = new();
+    private Task _lastTurn = Task.CompletedTask;
 
     internal RecentDeletions? Deletions { get; init; }
+
+    /// <summary>Null outside a node.</summary>
+    internal Threads? Threads { get; init; }
 
     /// <summary>Needs DESCRIBE on each topic, which is checked with the topic. A list of all topics leaves the others out.</summary>
     private protected override MetadataResponse? Authorize(RequestContext context, MetadataRequest request) => null;
@@ -40,12 +45,34 @@ public sealed class MetadataHandler(
         }
 
         var current = image();
+        if (Threads is { } threads && IsForAll(context.ApiVersion, request)
+            && _described.IsCostly(current, context.Connection.ListenerName, context.ApiVersion))
+        {
+            return AnswerInTurnAsync(context, request, threads);
+        }
+
         if (Missing(context, request, current) is not { Count: > 0 } missing || !MayCreate(request))
         {
             return new(Answer(context, request, current, creationErrors: null));
         }
 
         return CreateAndAnswerAsync(context, request, missing);
+    }
+
+    /// <summary>After a change, many clients ask at once. The first does the work, and the others share the result.</summary>
+    private async ValueTask<MetadataResponse?> AnswerInTurnAsync(RequestContext context, MetadataRequest request, Threads threads)
+    {
+        var turn = new Completion(threads);
+        try
+        {
+            await Interlocked.Exchange(ref _lastTurn, turn.Task).ConfigureAwait(false);
+            await threads.Yield().ConfigureAwait(false);
+            return Answer(context, request, image(), creationErrors: null);
+        }
+        finally
+        {
+            turn.Complete();
+        }
     }
 
     private async ValueTask<MetadataResponse?> CreateAndAnswerAsync(RequestContext context, MetadataRequest request, IReadOnlyCollection<string> missing)

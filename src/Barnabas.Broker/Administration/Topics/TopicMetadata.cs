@@ -17,6 +17,9 @@ internal sealed class TopicMetadata(ListenerView view, short version, Func<strin
     private const short LastVersionWithoutUnavailableReplicas = 0;
     private const short FirstVersionWithListenerNotFound = 6;
 
+    /// <summary>Returns an earlier description of a partition that is still right, or null.</summary>
+    public delegate MetadataResponse.MetadataResponsePartition? KnownPartition(int index, PartitionRegistration partition);
+
     /// <summary>Returns the oldest version of the request in which topics get the same descriptions as in the given version.</summary>
     public static short OldestEquivalentOf(short version) => version switch
     {
@@ -36,11 +39,11 @@ internal sealed class TopicMetadata(ListenerView view, short version, Func<strin
     };
 
     public MetadataResponse.MetadataResponseTopic Of(TopicImage topic) =>
-        Describe(topic, new List<MetadataResponse.MetadataResponsePartition>(topic.Partitions.Length));
+        Describe(topic, new List<MetadataResponse.MetadataResponsePartition>(topic.Partitions.Length), known: null);
 
     /// <summary>Returns a description for many responses, whose partitions are encoded only once for each version.</summary>
-    public MetadataResponse.MetadataResponseTopic Shared(TopicImage topic) =>
-        Describe(topic, new FrozenList<MetadataResponse.MetadataResponsePartition>(topic.Partitions.Length));
+    public MetadataResponse.MetadataResponseTopic Shared(TopicImage topic, KnownPartition known) =>
+        Describe(topic, new FrozenList<MetadataResponse.MetadataResponsePartition>(topic.Partitions.Length), known);
 
     public MetadataResponse.MetadataResponseTopic Missing(string name, ErrorCode error) => new()
     {
@@ -50,11 +53,13 @@ internal sealed class TopicMetadata(ListenerView view, short version, Func<strin
         TopicAuthorizedOperations = error == ErrorCode.TopicAuthorizationFailed ? AuthorizedOperations.NotAsked : OperationsOn(name),
     };
 
-    private MetadataResponse.MetadataResponseTopic Describe(TopicImage topic, List<MetadataResponse.MetadataResponsePartition> partitions)
+    private MetadataResponse.MetadataResponseTopic Describe(
+        TopicImage topic, List<MetadataResponse.MetadataResponsePartition> partitions, KnownPartition? known)
     {
         for (int index = 0; index < topic.Partitions.Length; index++)
         {
-            partitions.Add(Of(index, topic.Partitions[index]));
+            PartitionRegistration partition = topic.Partitions[index];
+            partitions.Add(known?.Invoke(index, partition) ?? Of(index, partition));
         }
 
         return new()

@@ -25,7 +25,11 @@ internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : Node
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
     [
-        new MetadataHandler(node.Identity, metadata.ImageForClients, () => node.Current.Value, Creation) { Deletions = _deletions },
+        new MetadataHandler(node.Identity, metadata.ImageForClients, () => node.Current.Value, Creation)
+        {
+            Deletions = _deletions,
+            Threads = node.Threads,
+        },
         new DescribeTopicPartitionsHandler(metadata.ImageForClients, () => node.Current.Value),
         new CreateTopicsHandler(site.Controller, node.Time),
         new DeleteTopicsHandler(site.Controller, node.Time),

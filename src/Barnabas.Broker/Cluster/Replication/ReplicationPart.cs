@@ -134,7 +134,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
     [
         _leaders,
         Throttles,
-        _metadata.Hosting.Before(new AbsencePublisher(_node.Id, _storage.Logs, Publisher)),
+        _metadata.Hosting.Before(new AbsencePublisher(_node.Id, _storage.Logs, Partitions, Publisher)),
         _metadata.Hosting.Before(Directories),
         _metadata.Hosting.Before(Moves),
         _node.OnLiveChange(Count),

@@ -40,20 +40,26 @@ internal sealed class SilentLeaders(Func<MetadataImage> metadata, TimeProvider t
 
         MetadataImage image = metadata();
         int follower = inspection.NodeId;
+        ILookup<int, PartitionName>? followed = null;
         foreach (Silence silence in lasting.DistinctBy(static one => one.Leader.Id).Where(one => image.Cluster.IsActive(one.Leader.Id)))
         {
             BrokerNode leader = silence.Leader;
-            var followed = from topic in image.Topics.ById.Values
-                           from partition in topic.Partitions.Index()
-                           where partition.Item.Leader == leader.Id && partition.Item.Replicas.Contains(follower)
-                           orderby topic.Name, partition.Index
-                           select new PartitionName(topic.Name, partition.Index);
+            followed ??= ReplicasByLeader(image.Topics, follower);
             Problem problem = ProblemKind.LeaderUnreachable.Of(
                 $"Broker {follower} cannot fetch from broker {leader.Id} at {leader.Host}:{leader.Port}.",
                 $"Check the firewall, the name and the login between the two nodes. If all followers of node {leader.Id} report "
                     + "this, check that node's inter-broker listener.");
-            inspection.Report(problem with { Nodes = [follower, leader.Id], Partitions = [.. followed], Details = [silence.Reason] });
+            inspection.Report(problem with { Nodes = [follower, leader.Id], Partitions = [.. followed[leader.Id]], Details = [silence.Reason] });
         }
+    }
+
+    private static ILookup<int, PartitionName> ReplicasByLeader(TopicsImage topics, int broker)
+    {
+        var replicas = from topic in topics.ById.Values
+                       from partition in topic.Partitions.Index().Where(one => one.Item.Replicas.Contains(broker))
+                       orderby topic.Name, partition.Index
+                       select (partition.Item.Leader, Name: new PartitionName(topic.Name, partition.Index));
+        return replicas.ToLookup(static one => one.Leader, static one => one.Name);
     }
 
     private sealed class Silence(SilentLeaders owner, BrokerNode leader, string reason, long sinceMs) : IDisposable

@@ -51,6 +51,24 @@ internal readonly struct ListenerView(ClusterImage cluster, string listenerName)
         return -1;
     }
 
+    /// <summary>The brokers whose replicas this view may describe differently than a view of the other cluster does.</summary>
+    public HashSet<int> BrokersThatDifferIn(ClusterImage other)
+    {
+        HashSet<int> different = [];
+        foreach (int id in cluster.Brokers.Keys.Union(other.Brokers.Keys))
+        {
+            if (cluster.Broker(id) is not { } one
+                || other.Broker(id) is not { } another
+                || IsAlive(one) != IsAlive(another)
+                || !one.Directories.SequenceEqual(another.Directories))
+            {
+                different.Add(id);
+            }
+        }
+
+        return different;
+    }
+
     public List<int> AliveAmong(ImmutableArray<int> replicas)
     {
         var alive = new List<int>(replicas.Length);

@@ -116,7 +116,7 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
         }
 
         Apply(change);
-        if (change.Delta.Topics is { } topics)
+        if (change.Delta.Topics is { } topics && ConcernsOwnTopic(topics, change.Image.Topics))
         {
             Follow(topics.LocalChanges(brokerId));
         }
@@ -127,6 +127,9 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
 
     /// <summary>Extracts what the shards need from a metadata change, before any of them is loaded or unloaded.</summary>
     protected abstract void Apply(MetadataChange change);
+
+    private bool ConcernsOwnTopic(TopicsDelta delta, TopicsImage after) =>
+        delta.DeletedTopics.Count > 0 || (after.Find(topic) is { } own && delta.ChangedTopics.ContainsKey(own.Id));
 
     private void Follow(LocalReplicaChanges changes)
     {

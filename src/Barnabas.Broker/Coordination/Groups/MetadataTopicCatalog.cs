@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Metadata.Images;
 
@@ -69,11 +70,20 @@ internal sealed class MetadataTopicCatalog : ITopicCatalog
         return (catalog, new(catalog, changed, deleted));
     }
 
-    /// <summary>Returns the topics that may have changed: those that are new or have other replicas, or all topics if a broker's rack has changed.</summary>
-    private IEnumerable<TopicImage> Touched(MetadataChange change) =>
-        HasRackChange(change) ? change.Image.Topics.ById.Values
-        : change.Delta.Topics is { } topics ? topics.ChangedTopics.Values.Where(MayDiffer).Select(topic => change.Image.Topics.Find(topic.Id)!)
-        : [];
+    /// <summary>Returns the topics that may have changed: those that are new, have other replicas, or have one in another rack.</summary>
+    private IEnumerable<TopicImage> Touched(MetadataChange change)
+    {
+        TopicsImage all = change.Image.Topics;
+        var changed = change.Delta.Topics?.ChangedTopics.Values.Where(MayDiffer).Select(topic => all.Find(topic.Id)!) ?? [];
+        if (BrokersInOtherRacks(change) is not { Count: > 0 } moved)
+        {
+            return changed;
+        }
+
+        Func<int, bool> hasMoved = moved.Contains;
+        return all.ById.Values.Where(topic => topic.Partitions.Any(partition => partition.Replicas.Any(hasMoved)))
+            .UnionBy(changed, static topic => topic.Id);
+    }
 
     /// <summary>Most changes are of leaders and ISRs, and must not cost a visit to every partition of their topic.</summary>
     private bool MayDiffer(TopicDelta topic) =>
@@ -81,17 +91,41 @@ internal sealed class MetadataTopicCatalog : ITopicCatalog
         || Find(topic.Id)?.PartitionCount != before.Partitions.Length
         || topic.PartitionChanges.Any(changed => before.Partition(changed.Key)?.Replicas.SequenceEqual(changed.Value.Replicas) != true);
 
-    private static bool HasRackChange(MetadataChange change) =>
-        change.Delta.Cluster?.ChangedBrokers.Any(changed => changed.Value?.Rack != change.Delta.Image.Cluster.Broker(changed.Key)?.Rack) == true;
+    private static HashSet<int>? BrokersInOtherRacks(MetadataChange change) => change.Delta.Cluster?.ChangedBrokers
+        .Where(changed => changed.Value?.Rack != change.Delta.Image.Cluster.Broker(changed.Key)?.Rack)
+        .Select(static changed => changed.Key)
+        .ToHashSet();
 
     private static CatalogTopic Of(TopicImage topic, ClusterImage cluster)
     {
-        ImmutableArray<ImmutableArray<string>> racks = [.. topic.Partitions.Select(partition => RacksOf(partition, cluster))];
-        return new(topic.Name, topic.Id, topic.Partitions.Length) { Racks = racks.All(static of => of.IsEmpty) ? [] : racks };
+        var racks = ImmutableArray.CreateBuilder<ImmutableArray<string>>(topic.Partitions.Length);
+        ImmutableArray<string> last = [];
+        List<string> found = [];
+        foreach (PartitionRegistration partition in topic.Partitions)
+        {
+            FindRacks(partition, cluster, found);
+
+            // With a replica in each rack, all partitions share one array.
+            last = last.AsSpan().SequenceEqual(CollectionsMarshal.AsSpan(found)) ? last : [.. found];
+            racks.Add(last);
+        }
+
+        return new(topic.Name, topic.Id, topic.Partitions.Length) { Racks = racks.All(static of => of.IsEmpty) ? [] : racks.MoveToImmutable() };
     }
 
-    private static ImmutableArray<string> RacksOf(PartitionRegistration partition, ClusterImage cluster) =>
-        [.. partition.Replicas.Select(replica => cluster.Broker(replica)?.Rack).OfType<string>().Order(StringComparer.Ordinal)];
+    private static void FindRacks(PartitionRegistration partition, ClusterImage cluster, List<string> racks)
+    {
+        racks.Clear();
+        foreach (int replica in partition.Replicas)
+        {
+            if (cluster.Broker(replica)?.Rack is { } rack)
+            {
+                racks.Add(rack);
+            }
+        }
+
+        racks.Sort(string.CompareOrdinal);
+    }
 
     private static bool IsSame(CatalogTopic one, CatalogTopic other) =>
         one.PartitionCount == other.PartitionCount

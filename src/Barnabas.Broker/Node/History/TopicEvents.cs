@@ -11,6 +11,8 @@ internal static class TopicEvents
 {
     private const string Reconfigured = "the topic's configuration was changed";
 
+    public delegate bool PartitionFilter(PartitionRegistration old, PartitionRegistration now);
+
     /// <summary>The partitions that existed before a change and are different after it.</summary>
     public static IEnumerable<(PartitionRegistration Old, PartitionRegistration Now)> ChangedPartitions(MetadataChange change) =>
         from topic in change.Delta.Topics?.ChangedTopics.Values ?? []
@@ -19,7 +21,7 @@ internal static class TopicEvents
         where old is not null
         select (old, changed.Value);
 
-    public static IEnumerable<HistoryEvent> Of(MetadataChange change) => Describe(change).Select(
+    public static IEnumerable<HistoryEvent> Of(MetadataChange change, PartitionFilter isWanted) => Describe(change, isWanted).Select(
         told => new HistoryEvent(change.Image.Provenance.LastTimestamp, HistoryEvent.Controller, told.Text)
         {
             Topic = told.Topic,
@@ -43,7 +45,7 @@ internal static class TopicEvents
         now is { Leader: not PartitionRegistration.NoLeader, LeaderRecoveryState: PartitionRegistration.Recovering }
         && !old.Isr.Contains(now.Leader) && !old.EligibleLeaderReplicas.Contains(now.Leader);
 
-    private static IEnumerable<(string Topic, int Partition, string Text)> Describe(MetadataChange change)
+    private static IEnumerable<(string Topic, int Partition, string Text)> Describe(MetadataChange change, PartitionFilter isWanted)
     {
         var (before, after) = (change.Delta.Image, change.Image);
         foreach (var topic in change.Delta.Topics?.DeletedTopics.Values ?? [])
@@ -72,7 +74,12 @@ internal static class TopicEvents
 
             foreach (var (index, now) in topic.PartitionChanges)
             {
-                foreach (string text in topic.Image?.Partition(index) is { } old ? Describe(old, now, after.Cluster) : [])
+                if (topic.Image?.Partition(index) is not { } old || !isWanted(old, now))
+                {
+                    continue;
+                }
+
+                foreach (string text in Describe(old, now, after.Cluster))
                 {
                     yield return (topic.Name, index, text);
                 }

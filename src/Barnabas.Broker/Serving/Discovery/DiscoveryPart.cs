@@ -5,7 +5,6 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;
-using Barnabas.Metadata.Images;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Discovery;
@@ -18,11 +17,13 @@ internal sealed class DiscoveryPart : BackgroundPart
     private readonly NodeContext _node;
     private readonly MetadataPart _metadata;
     private readonly PeerLinks _links;
+    private readonly DecisionRecorder _decisions;
 
     public DiscoveryPart(NodeContext node, NodeLinks links, MetadataPart metadata)
         : base(node.NewTasks(node.Logging.CreateLogger<PeerQuestions>()))
     {
         (_node, _metadata) = (node, metadata);
+        _decisions = new DecisionRecorder(node.Id, node.History, node.Time);
         string listener = node.Configuration.InterBrokerListenerName;
         var link = links.To(listener, $"broker-{node.Id}-monitor", node.Logging.CreateLogger<PeerQuestions>());
         _links = new(listener, link, Tasks, new Random(node.Options.Seed));
@@ -32,7 +33,8 @@ internal sealed class DiscoveryPart : BackgroundPart
     /// <summary>Queries the other brokers for monitoring.</summary>
     public PeerQuestions Peers { get; }
 
-    public override IEnumerable<IMetadataPublisher> Subscribers => _node.Configuration.IsBroker ? [_node.OnLiveChange(Remember)] : [];
+    public override IEnumerable<IMetadataPublisher> Subscribers =>
+        _node.Configuration.IsBroker ? [_node.OnLiveChange(_decisions.OnChange)] : [];
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site)
     {
@@ -58,12 +60,4 @@ internal sealed class DiscoveryPart : BackgroundPart
         site.IsOfController ? [] : [new HistoryHandler(_node.History, Peers)];
 
     public override ValueTask DisposeAsync() => _links.DisposeAsync();
-
-    private void Remember(MetadataChange change)
-    {
-        foreach (var decision in TopicEvents.Of(change))
-        {
-            _node.History.Add(decision);
-        }
-    }
 }
