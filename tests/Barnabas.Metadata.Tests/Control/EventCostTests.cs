@@ -88,8 +88,8 @@ public sealed class EventCostTests
 
         Hide("far");
         Hide("near");
-        _controller.Assign("other", [4], ("retention.ms", "1000"));
         Array.ForEach([1, 2, 4], id => Assert.Null(_controller.Heartbeat(id).UnknownTaggedFields));
+        _controller.Assign("other", [4], ("retention.ms", "1000"));
         Assert.False(_controller.Controller.ElectLeadersWhenDue(_controller.Context).Reply);
     }
 

@@ -131,12 +131,12 @@ internal static class SurveyField
 
     private static ImmutableArray<(int, long)> ReadPairs(ref MessageReader reader)
     {
-        List<(int, long)> pairs = [];
-        for (int left = reader.ReadInt8(); left > 0; left--)
+        var pairs = ImmutableArray.CreateBuilder<(int, long)>(Math.Max(0, (int)reader.ReadInt8()));
+        while (pairs.Count < pairs.Capacity)
         {
             pairs.Add((reader.ReadInt32(), reader.ReadInt64()));
         }
 
-        return [.. pairs];
+        return pairs.MoveToImmutable();
     }
 }

@@ -35,7 +35,8 @@ internal sealed class PartitionList(List<TopicImage?> topics, Func<PartitionRegi
     {
         if (!_isSorted)
         {
-            Tidy();
+            RemoveStale();
+            Sort();
         }
 
         foreach (var entry in _entries)
@@ -49,16 +50,25 @@ internal sealed class PartitionList(List<TopicImage?> topics, Func<PartitionRegi
 
     public void TidyIfSparse()
     {
-        if (_entries.Count > (2 * Count) + MaxSlack)
+        if (_entries.Count <= (2 * Count) + MaxSlack)
         {
-            Tidy();
-            _entries.TrimExcess();
+            return;
         }
+
+        RemoveStale();
+        if (_entries.Count > Count)
+        {
+            Sort();
+        }
+
+        _entries.TrimExcess();
     }
 
-    private void Tidy()
+    private void RemoveStale() => _entries.RemoveAll(entry => !IsCurrent(entry));
+
+    /// <summary>Also removes duplicates. All entries must be current.</summary>
+    private void Sort()
     {
-        _entries.RemoveAll(entry => !IsCurrent(entry));
         Span<(int Slot, int Index)> entries = CollectionsMarshal.AsSpan(_entries);
         if (!IsAscending(entries))
         {
