@@ -14,10 +14,13 @@ internal static class DeletedRecords
     /// <summary>A read leaves out the batch or the segment that spans its end, and a deletion may end within one.</summary>
     private const long Overhang = 100_000;
 
+    /// <param name="segments">The store.</param>
+    /// <param name="history">Has the points.</param>
+    /// <param name="states">Those of one topic. The last may be the cluster's.</param>
+    /// <param name="cancellation">Ends the reads.</param>
     public static async Task<List<Deletion>> ReadAsync(
-        RemoteSegments segments, TopicHistory history, TopicState present, CancellationToken cancellation)
+        RemoteSegments segments, TopicHistory history, TopicState[] states, CancellationToken cancellation)
     {
-        TopicState[] states = [.. history.States.Where(static state => !state.IsIncomplete), present];
         Deletion[] all =
         [
             .. from step in states.Zip(states.Skip(1))

@@ -12,6 +12,9 @@ internal sealed record Deletion(TopicState Before, TopicState After, int Partiti
 
     public Hole Offsets => new(Before.Copies[Partition].Start, After.Copies[Partition].Start);
 
+    /// <summary>How many of the offsets the earlier state has.</summary>
+    public long SavedOffsets => Math.Min(Offsets.End, Before.Copies[Partition].End) - Offsets.Start;
+
     /// <summary>The greatest timestamp among them.</summary>
     public long NewestMs { get; init; } = -1;
 

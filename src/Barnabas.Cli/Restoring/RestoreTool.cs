@@ -155,6 +155,12 @@ internal sealed class RestoreTool : Tool
             : $"The configuration names no store. Set {TieredStorageConfigs.RemoteStorageUrl.Name} {place}.");
     }
 
+    /// <summary>For the commands that repair a running cluster.</summary>
+    internal static StoreAddress AddressOfRunning(BrokerConfiguration node) => RemoteStoreSettings.Read(node) is { Address: null, Unsupported: null }
+        ? throw new ToolException($"This command needs a backup, but the configuration has no {TieredStorageConfigs.RemoteStorageUrl.Name}. "
+            + "If the cluster has a backup, name a broker's own configuration. Otherwise see docs/operate/backups.md.")
+        : AddressOf(node);
+
     internal static BrokerConfiguration OfContainer(string? file)
     {
         try

@@ -42,7 +42,7 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
             : NodeConfiguration.Load(run.Require(flags.Config));
         try
         {
-            StoreAddress address = RestoreTool.AddressOf(node);
+            StoreAddress address = RestoreTool.AddressOfRunning(node);
             using IObjectStore store = RestoreTool.Open(address, run.Context.Time);
             await using AdminClient admin = await run.OpenAdminAsync(flags.Connection).ConfigureAwait(false);
             await RevertAsync(admin, new RemoteSegments(store, address.KeyPrefix), sinceMs, untilMs).ConfigureAwait(false);

@@ -1,11 +1,14 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Restoring;
+using Barnabas.Metadata.Balancing;
+using Barnabas.Protocol.Records;
+using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
 
-/// <summary>Reads a topic's history for the <see cref="UndoPlanner"/>, and previews and runs its plan. Used once.</summary>
-internal sealed class TopicUndo(RestoreSite site, Confirmation confirmation)
+/// <summary>Reads a topic's history for the <see cref="UndoPlanner"/>, and previews and undoes the chosen loss. Used once.</summary>
+internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
 {
     private Invocation Run => site.Run;
 
@@ -49,40 +52,100 @@ internal sealed class TopicUndo(RestoreSite site, Confirmation confirmation)
                 [.. history.Unreadable, $"An unreadable restore point may contain {Name}. To ignore it, add --accept-loss."]);
         }
 
-        UndoPlan plan = await PlanAsync(history, present).ConfigureAwait(false);
-        Run.Results.Tell(plan.Findings);
-        switch (plan.Action)
+        if (present?.Mark is { } mark)
         {
-            case UndoAction.Restore:
-                await RestoreAsync(history, plan.Mark!, present).ConfigureAwait(false);
-                break;
-            case UndoAction.SetLimits:
-                await SetLimitsAsync(history, plan.Mark!, present!).ConfigureAwait(false);
-                break;
-            default:
-                TellNothing(history, present);
-                break;
+            string state = mark.IsHold ? "refuses producers, but has all its records" : "is incomplete, and refuses producers";
+            await FinishAsync(history, mark, present, $"{Name} {state}.").ConfigureAwait(false);
+            return;
         }
+
+        TopicLineage lineage = await LineageOfAsync(history, present).ConfigureAwait(false);
+        if (lineage.Unfinished is { } held)
+        {
+            await FinishAsync(history, held.Mark!.ForFilling, present, $"It has deleted {Name}, after the backup had saved all records.")
+                .ConfigureAwait(false);
+            return;
+        }
+
+        List<Loss> losses = new UndoPlanner(Name, site.ClusterId, lineage, await DeletionsOfAsync(history, lineage).ConfigureAwait(false)).List();
+        if (lineage.Omitted > 0)
+        {
+            Run.Context.Error.WriteLine($"Only the last {TopicLineage.MaxDeleted} deleted topics named {Name} were examined. "
+                + $"barnabas restore --list also shows the {lineage.Omitted} before them.");
+        }
+
+        if (losses is [] && choice.Point is null)
+        {
+            TellNothing(history, present);
+            return;
+        }
+
+        Loss loss = await choice.ChooseAsync(losses).ConfigureAwait(false);
+        Run.Results.Tell(loss.Findings);
+        Task undoing = loss.Action == UndoAction.SetLimits
+            ? SetLimitsAsync(history, loss.Mark, present!)
+            : RestoreAsync(history, loss.Mark, present);
+        await undoing.ConfigureAwait(false);
     }
 
-    private async Task<UndoPlan> PlanAsync(TopicHistory history, TopicState? present)
+    /// <summary>Finds the result of each deleted topic's restore, if it has had one.</summary>
+    private async Task<TopicLineage> LineageOfAsync(TopicHistory history, TopicState? present)
     {
-        var planner = new UndoPlanner(Name, site.ClusterId, history.States, present);
-        if (present is not { Mark: null })
+        var lineage = new TopicLineage(history.States, present);
+
+        // Any topic has all records of one that never had any.
+        foreach (TopicState deleted in lineage.Restores.Where(static last => last.Mark is not null || last.Copies.Values.Any(static copy => copy.End > 0)))
         {
-            return planner.Plan(isRestored: false, []);
+            foreach (TopicState later in lineage.Topics.SkipWhile(last => last != deleted).Skip(1))
+            {
+                RestoreMark mark = TopicLineage.MarkOf(deleted, site.ClusterId);
+                TopicChain chain = await ChainOfAsync(site, history.Points, mark, later.Topic.Id).ConfigureAwait(false);
+                if (await site.IsRestoredAsync(chain, later).ConfigureAwait(false))
+                {
+                    lineage.Link(deleted, later);
+                    break;
+                }
+            }
         }
 
-        bool isRestored = false;
-        if (planner.OfDeleted is { } mark)
+        return lineage;
+    }
+
+    private async Task<List<Deletion>> DeletionsOfAsync(TopicHistory history, TopicLineage lineage)
+    {
+        List<Deletion> all = [];
+        foreach (TopicState last in lineage.Topics.Where(last => !lineage.IsFollower(last.Topic.Id)))
         {
-            TopicChain chain = await ChainOfAsync(site, history.Points, mark, present.Topic.Id).ConfigureAwait(false);
-            isRestored = await site.IsRestoredAsync(chain, present).ConfigureAwait(false);
+            try
+            {
+                TopicState[] states = lineage.StatesOf(last.Topic.Id);
+                all.AddRange(await DeletedRecords.ReadAsync(site.Segments, history, states, Run.Cancellation).ConfigureAwait(false));
+            }
+            catch (Exception damage) when (last != lineage.Present
+                && damage is InvalidRecordsException or RestoreException or ObjectStoreException { Fault: StoreFault.Unreadable })
+            {
+                // The last point of that topic may still be whole.
+                Run.Context.Error.WriteLine($"Whether a deleted topic {Name} had lost records before its deletion is unknown. {damage.Message}");
+            }
         }
 
-        var deletions = await DeletedRecords.ReadAsync(site.Segments, history.Of(present.Topic.Id), present, Run.Cancellation)
-            .ConfigureAwait(false);
-        return planner.Plan(isRestored, deletions);
+        return all;
+    }
+
+    private Task FinishAsync(TopicHistory history, RestoreMark mark, TopicState? present, string state)
+    {
+        if (choice.Point is { } point && point != mark.Since && history.Of(mark.Source).States.All(own => own.Kept.Round != point))
+        {
+            throw new ToolException($"The restore of another loss was interrupted, or is still running. {RestoreText.Remedy(Name)}");
+        }
+
+        Run.Results.Tell($"A restore was interrupted, or is still running. {state}");
+        if (mark is { Since: null, Point: null })
+        {
+            Run.Results.Tell("An earlier release began that restore, and did not record its time. So all saved records come back.");
+        }
+
+        return RestoreAsync(history, mark, present);
     }
 
     private async Task RestoreAsync(TopicHistory history, RestoreMark mark, TopicState? present)
@@ -98,6 +161,7 @@ internal sealed class TopicUndo(RestoreSite site, Confirmation confirmation)
 
         RecoveryPreview.Show(Run, chain, present, site.Request.IsDryRun);
         Run.Results.Tell(
+            $"The backup has about {BalanceText.Size(chain.Parts.Sum(static part => part.Bytes))} to copy.",
             $"Afterwards {Name} {earlier.Retention}, except that a limit stays lifted if it would delete restored records.");
         TopicGroups groups = await chain.ReadGroupsAsync().ConfigureAwait(false);
         if (site.Request.IsDryRun)
@@ -106,7 +170,8 @@ internal sealed class TopicUndo(RestoreSite site, Confirmation confirmation)
             return;
         }
 
-        await new TopicRecovery(site, mark, confirmation) { Earlier = earlier, Policy = earlier.Policy }.RunAsync(chain, groups, present)
+        await Run.Results.FlushAsync(Run.Cancellation).ConfigureAwait(false);
+        await new TopicRecovery(site, mark, choice.Confirmation) { Earlier = earlier, Policy = earlier.Policy }.RunAsync(chain, groups, present)
             .ConfigureAwait(false);
     }
 
@@ -122,7 +187,7 @@ internal sealed class TopicUndo(RestoreSite site, Confirmation confirmation)
             return;
         }
 
-        await confirmation.RequireAsync(Run, $"puts the earlier limits of {Name} back").ConfigureAwait(false);
+        await choice.Confirmation.RequireAsync(Run, $"puts the earlier limits of {Name} back").ConfigureAwait(false);
         await new TopicHold(site, present, mark).RequireUnchangedAsync().ConfigureAwait(false);
         await site.Present.AlterAsync(earlier.All, Run.Cancellation).ConfigureAwait(false);
         Run.Results.Tell($"{Name} {earlier.Retention}, as before.");
@@ -146,7 +211,8 @@ internal sealed class TopicUndo(RestoreSite site, Confirmation confirmation)
         if (present is null)
         {
             throw new ToolException(
-                $"The cluster has no topic {Name}, and the backup has no deleted one. See barnabas restore --list.");
+                $"The cluster has no topic {Name}, and the backup has no deleted one. See barnabas restore --list. "
+                + "For the offsets of a group, use --group.");
         }
 
         if (history.States is [])
@@ -158,6 +224,7 @@ internal sealed class TopicUndo(RestoreSite site, Confirmation confirmation)
         Run.Results.Tell(LatestGaps(history, present));
         Run.Results.Tell(
             $"There is nothing to undo: {Name} has no lowered limit, and lacks no saved records that its retention would have kept.",
-            $"For wrong values, add --since TIME. For expired records, use barnabas restore --topic {Name} --since TIME.");
+            $"For wrong values, add --since TIME. For expired records, use barnabas restore --topic {Name} --since TIME.",
+            "For a wrong reset of a group's offsets, use --group.");
     }
 }

@@ -7,6 +7,7 @@ using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Tools.CommandLine;
+using Barnabas.Tools.Groups;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
@@ -17,20 +18,30 @@ internal sealed class UndoTool : Tool
     internal override string Name => "undo";
 
     internal override string Summary =>
-        "Brings back a deleted topic, deleted records or earlier values from the backup, or finishes an interrupted restore.";
+        "Brings back a deleted topic, deleted records, earlier values or a group's offsets from the backup, or finishes an interrupted restore.";
 
     internal override string[] Examples =>
     [
         "orders --config config/server.properties",
         "prices --config config/server.properties --since 2026-03-02T09:14 --until 2026-03-02T09:40",
+        "--group billing --config config/server.properties --since 2026-03-02T09:14",
         "orders --config config/server.properties --cancel",
     ];
 
-    internal override IEnumerable<Option> Options => [Cancel, From, .. Shared.All];
+    internal override IEnumerable<Option> Options => [Topics, Point, Group, Cancel, From, .. Shared.All];
 
     internal override IEnumerable<Argument> Arguments => [Topic];
 
-    private Argument<string> Topic { get; } = Flags.Word("topic", "Its name, which is never a pattern.");
+    private Argument<string> Topic { get; } = Flags.OptionalWord("topic", "Its name, which is never a pattern.");
+
+    private Option<string[]> Topics { get; } =
+        Flags.Texts("--topic", "topic", "Names a topic too, and can be repeated. With --group, only the offsets in these topics change.");
+
+    private Option<long?> Point { get; } =
+        Flags.LongNumber("--point", "number", "Chooses among several losses, by the number that the command has listed.");
+
+    private Option<string?> Group { get; } =
+        Flags.Text("--group", "group", "Gives this group the offsets that it had before the time of --since.");
 
     private Option<bool> Cancel { get; } = Flags.Switch("--cancel", "Gives up an interrupted restore of the topic, if that loses no records.");
 
@@ -40,24 +51,55 @@ internal sealed class UndoTool : Tool
     private RevertFlags Shared { get; } = new()
     {
         Since = Flags.Text(
-            "--since", "time", "Undoes the writes to a compacted topic from a time such as 2026-01-31T12:00 (UTC), or a while ago such as 2h."),
+            "--since", "time", "When the wrong writes to a compacted topic began, or when the group was reset: a time such as 2026-01-31T12:00 (UTC), or 2h."),
         Until = Flags.Text("--until", "time", "When the wrong writes ended (default: now). A key that was written later keeps its value."),
         DryRun = Flags.Switch("--dry-run", "Shows what would come back, and changes nothing."),
         AcceptLoss = Flags.Switch("--accept-loss", "Continues although the backup has lost some of the records."),
     };
 
-    internal override string RightsOf(Invocation run) => run.Has(Shared.Since)
-        ? $"Read and Write on the topic {run.Get(Topic)}"
-        : $"Create, Delete, Read, Write, DescribeConfigs and AlterConfigs on the topic {run.Get(Topic)}, and Read on its groups";
+    internal override string RightsOf(Invocation run) => (run.Get(Group), string.Join(", ", NamesOf(run))) switch
+    {
+        ({ } group, _) => $"Read on the group {group} and on its topics",
+        (_, var topics) when run.Has(Shared.Since) => $"Read and Write on the topic {topics}",
+        (_, var topics) => $"Create, Delete, Read, Write, DescribeConfigs and AlterConfigs on the topic {topics}, and Read on its groups",
+    };
 
     internal override async Task<int> RunAsync(Invocation run)
     {
-        if (run.Has(Shared.Since) || run.Has(Shared.Until))
+        string[] names = NamesOf(run);
+        if (run.Get(Group) is { } group)
         {
-            run.Refuse(run.Has(Shared.Since) ? Shared.Since.Name : Shared.Until.Name, Cancel, From);
-            return await new RevertRun(run, Shared, run.Get(Topic)).RunAsync().ConfigureAwait(false);
+            run.Refuse(Group.Name, Cancel, Point, Shared.Until, Shared.NearSince.Flag, Shared.NearUntil.Flag);
+            long sinceMs = TimeArguments.Past(Shared.Since.Name, run.Require(Shared.Since), run.Context.NowMs);
+            return await RunEachAsync(run, [group], site => new GroupUndo(site, Shared.Confirmation).RunAsync(sinceMs, names))
+                .ConfigureAwait(false);
         }
 
+        if (names is [])
+        {
+            throw new UsageException("Name the topic after undo.");
+        }
+
+        run.Refuse("several topics", names.Length > 1 ? [Point, Shared.Since, Shared.Until] : []);
+        if (run.Has(Shared.Since) || run.Has(Shared.Until))
+        {
+            run.Refuse(run.Has(Shared.Since) ? Shared.Since.Name : Shared.Until.Name, Cancel, From, Point);
+            return await new RevertRun(run, Shared, names[0]).RunAsync().ConfigureAwait(false);
+        }
+
+        run.Refuse(Cancel.Name, run.Has(Cancel) ? [Point] : []);
+        string flags = run.Parsed.Repeat([Shared.Config, Shared.Container, From, Shared.AcceptLoss, .. Shared.Connection.All]);
+        return await RunEachAsync(run, names, site => run.Has(Cancel)
+            ? new RestoreCancellation(site, Shared.Confirmation).RunAsync()
+            : new TopicUndo(site, new LossChoice(run, site.Name, Shared.Confirmation) { Point = run.Get(Point), Flags = flags }).RunAsync())
+            .ConfigureAwait(false);
+    }
+
+    private string[] NamesOf(Invocation run) => [.. run.All(Topics).Prepend(run.Get(Topic)).OfType<string>().Distinct()];
+
+    /// <summary>Stops at the first failure. The command can be repeated, because it then has nothing to undo for the earlier names.</summary>
+    private async Task<int> RunEachAsync(Invocation run, string[] names, Func<RestoreSite, Task> undo)
+    {
         BrokerConfiguration node = run.Has(Shared.Container)
             ? RestoreTool.OfContainer(run.Get(Shared.Config))
             : NodeConfiguration.Load(run.Require(Shared.Config));
@@ -69,15 +111,15 @@ internal sealed class UndoTool : Tool
         };
         try
         {
-            StoreAddress address = RestoreTool.AddressOf(node);
+            StoreAddress address = RestoreTool.AddressOfRunning(node);
             using IObjectStore store = RestoreTool.Open(address, run.Context.Time);
             await using AdminClient admin = await run.OpenAdminAsync(Shared.Connection).ConfigureAwait(false);
             await admin.Cluster.RefreshAsync(run.Cancellation).ConfigureAwait(false);
-            var site = new RestoreSite(run, admin, new RemoteSegments(store, address.KeyPrefix), request, run.Get(Topic));
-            Task work = run.Has(Cancel)
-                ? new RestoreCancellation(site, Shared.Confirmation).RunAsync()
-                : new TopicUndo(site, Shared.Confirmation).RunAsync();
-            await work.ConfigureAwait(false);
+            foreach (string name in names)
+            {
+                await undo(new RestoreSite(run, admin, new RemoteSegments(store, address.KeyPrefix), request, name)).ConfigureAwait(false);
+            }
+
             return 0;
         }
         catch (RestoreException refusal)

@@ -36,7 +36,7 @@ internal static class TopicApi
     public static async Task<object> DescribeAsync(ApiCall call, TimeProvider time)
     {
         var survey = await call.SurveyAsync();
-        var topic = survey.Find(call["topic"]) ?? throw new Refusal($"There is no topic {call["topic"]} that you may see.", HttpStatusCode.NotFound);
+        var topic = survey.Find(call["topic"]) ?? throw await TopicBackup.MissingAsync(call);
         TopicStorage? storage = null;
         Dictionary<string, Rights> known = [];
         string? error = await BrokerCalls.TryAsync(async () =>
@@ -94,7 +94,7 @@ internal static class TopicApi
     {
         LastPoint? point = await LastPoint.SaveAsync(call.Admin, call["topic"], time, call.Aborted);
         (await call.Admin.DeleteTopicsAsync([call["topic"]], null, call.Aborted)).EnsureSuccess();
-        return point?.AdviceAfterDeletion;
+        return point?.AdviceAfterDeletion(flags: "");
     }
 
     public static async Task GrowAsync(ApiCall call)
@@ -111,7 +111,7 @@ internal static class TopicApi
 
     /// <summary>Deletes the records up to the high watermark of each partition.</summary>
     public static async Task<string?> EmptyAsync(ApiCall call, TimeProvider time) =>
-        (await TopicEmptying.RunAsync(call.Admin, call["topic"], time, call.Aborted))?.AdviceAfterEmptying;
+        (await TopicEmptying.RunAsync(call.Admin, call["topic"], time, call.Aborted))?.AdviceAfterEmptying(flags: "");
 
     /// <summary>Only a topic that overrides a limit, and has none, costs a request. If that fails, the page's next refresh tries again.</summary>
     private static async Task<Fields?> ReminderAsync(ApiCall call, string topic, TopicStorage? storage)

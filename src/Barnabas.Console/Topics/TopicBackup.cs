@@ -1,15 +1,16 @@
+using System.Net;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Operations.Topics;
 using Barnabas.WebConsole.Serving;
 
 namespace Barnabas.WebConsole.Topics;
 
-/// <summary>Tells the dialogs that delete records whether a backup could bring those back. Stateless.</summary>
+/// <summary>Tells the console whether a backup could bring deleted records back. Stateless.</summary>
 internal static class TopicBackup
 {
     public static async Task<object> DescribeAsync(ApiCall call, TimeProvider time)
     {
-        bool savesPoint = await RestorePoints.CanSaveAsync(call.Admin, call["topic"], LogBoundsLookup.ShortTimeout, time, call.Aborted);
+        bool savesPoint = await RestorePoints.CanSaveAsync(call.Admin, call["topic"], LogBoundsLookup.ShortTimeout, time, call.Aborted) == true;
         return new Fields
         {
             ["savesPoint"] = savesPoint,
@@ -17,5 +18,12 @@ internal static class TopicBackup
             // A broker of 0.7.0 saves no point on demand, but its backup may have the topic.
             ["clusterHasBackup"] = savesPoint || (await call.StatusAsync()).HasBackup,
         };
+    }
+
+    /// <summary>Says the same whether the topic was deleted or is hidden from the user.</summary>
+    public static async Task<Refusal> MissingAsync(ApiCall call)
+    {
+        string advice = (await call.StatusAsync()).HasBackup ? " If the topic was deleted by mistake, barnabas undo can bring it back from the backup." : "";
+        return new Refusal($"There is no topic {call["topic"]} that you may see.{advice}", HttpStatusCode.NotFound);
     }
 }

@@ -5,7 +5,7 @@ namespace Barnabas.Operations.Settings;
 
 /// <summary>Says that a topic keeps its records forever only because a restore has lifted its limits. Immutable.</summary>
 /// <param name="Text">Leads to the command.</param>
-/// <param name="Command">Ends the reminder.</param>
+/// <param name="Command">Ends the reminder, once the user has filled in the limits.</param>
 internal sealed record RetentionReminder(string Text, string Command)
 {
     /// <summary>The settings must be described with these options.</summary>
@@ -25,11 +25,11 @@ internal sealed record RetentionReminder(string Text, string Command)
             return null;
         }
 
-        string example = lifted[0] == Retention.Time ? "30d" : "10GiB";
+        // The earlier limits are not stored, and any other value, such as the brokers' default, could delete restored records.
         return new RetentionReminder(
-            $"A restore has lifted {string.Join(" and ", lifted)} of {topic}, so no record expires. Set the retention again once the "
-                + "groups have read the restored records. The brokers' default may differ from the topic's earlier limit. "
-                + $"Instead of default, you can write a limit such as {example}, or forever:",
-            $"barnabas topics set {topic} {string.Join(' ', lifted.Select(static key => $"{key}=default"))}");
+            $"A restore has lifted {string.Join(" and ", lifted)} of {topic}, so no record expires. Once the groups have read the "
+                + "restored records, set the earlier limit again, which the output of the restore has named. A lower limit deletes "
+                + "records at once. To do without a limit, write forever:",
+            $"barnabas topics set {topic} {string.Join(' ', lifted.Select(static key => $"{key}=<limit>"))}");
     }
 }

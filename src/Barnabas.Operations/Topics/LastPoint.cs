@@ -17,14 +17,11 @@ internal sealed record LastPoint(string Topic, IReadOnlyList<long> Ends, PointRe
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(5);
 
-    public string? AdviceAfterDeletion => AdviceFor(Result.DeletedMs, "The backup keeps no deleted topics");
-
-    public string? AdviceAfterEmptying => AdviceFor(Result.HistoryMs, "The backup keeps no history");
-
     /// <summary>Returns null if the topic has no backup, or the cluster cannot save a point on demand for this user.</summary>
     public static async Task<LastPoint?> SaveAsync(AdminClient admin, string topic, TimeProvider time, CancellationToken cancellation)
     {
-        if (!await RestorePoints.CanSaveAsync(admin, topic, LookupTimeout, time, cancellation).ConfigureAwait(false))
+        // A broker that is slow to respond may still have a backup.
+        if (await RestorePoints.CanSaveAsync(admin, topic, LookupTimeout, time, cancellation).ConfigureAwait(false) == false)
         {
             return null;
         }
@@ -33,6 +30,12 @@ internal sealed record LastPoint(string Topic, IReadOnlyList<long> Ends, PointRe
         PointResult result = await RestorePoints.SaveAsync(admin, query, SaveTimeout, time, cancellation).ConfigureAwait(false);
         return result.Outcome is PointOutcome.Saved or PointOutcome.NotInTime ? new LastPoint(topic, query.Ends, result) : null;
     }
+
+    /// <summary>The flags lead the recommended command to the same cluster. Each follows a space.</summary>
+    public string? AdviceAfterDeletion(string flags) => AdviceFor(Result.DeletedMs, "The backup keeps no deleted topics", flags);
+
+    /// <inheritdoc cref="AdviceAfterDeletion"/>
+    public string? AdviceAfterEmptying(string flags) => AdviceFor(Result.HistoryMs, "The backup keeps no history", flags);
 
     /// <summary>Returns an offset below which the point has all records; null if no point was saved.</summary>
     public long? SavedEndOf(int partition)
@@ -74,7 +77,7 @@ internal sealed record LastPoint(string Topic, IReadOnlyList<long> Ends, PointRe
         var time => StatusWords.Counted((long)time.TotalMinutes, "minute"),
     };
 
-    private string? AdviceFor(long keptMs, string keepsNothing)
+    private string? AdviceFor(long keptMs, string keepsNothing, string flags)
     {
         // The cluster's own topics come back only with the whole cluster.
         if (InternalTopic.WarningFor(Topic) is not null)
@@ -88,7 +91,7 @@ internal sealed record LastPoint(string Topic, IReadOnlyList<long> Ends, PointRe
         }
 
         string within = keptMs > 0 ? $" within {Duration(keptMs)}" : "";
-        string command = $"run this with a broker's configuration file: barnabas undo {Topic} --config server.properties";
+        string command = $"run this with a broker's configuration file: barnabas undo {Topic} --config server.properties{flags}";
         if (Result.IsSaved)
         {
             return $"A restore point was saved first. To undo the deletion{within}, {command}";

@@ -34,11 +34,12 @@ internal static class RestorePoints
         await AskAsync(admin.Cluster, query, timeout, saves: true, time, cancellation).ConfigureAwait(false)
         ?? new PointResult(PointOutcome.NotInTime) { Reason = "The broker that leads the backup did not respond in time." };
 
-    /// <summary>Whether the topic is known to have a backup, of which the caller may ask for a point.</summary>
-    public static async Task<bool> CanSaveAsync(
+    /// <summary>Whether the topic has a backup, of which the caller may ask for a point. Null if no broker has said so in time.</summary>
+    public static async Task<bool?> CanSaveAsync(
         AdminClient admin, string topic, TimeSpan timeout, TimeProvider time, CancellationToken cancellation) =>
-        await AskAsync(admin.Cluster, new PointQuery { Topic = topic }, timeout, saves: false, time, cancellation).ConfigureAwait(false)
-            is { Outcome: PointOutcome.NotInTime };
+        await AskAsync(admin.Cluster, new PointQuery { Topic = topic }, timeout, saves: false, time, cancellation).ConfigureAwait(false) is { } result
+            ? result.Outcome == PointOutcome.NotInTime
+            : null;
 
     /// <summary>Returns null if the responsible broker has not responded.</summary>
     private static async Task<PointResult?> AskAsync(

@@ -66,6 +66,14 @@ internal static class Flags
         return word;
     }
 
+    /// <summary>A <see cref="Word"/> that a flag can replace. Its value is null if it is missing.</summary>
+    public static Argument<string> OptionalWord(string name, string description)
+    {
+        Argument<string> word = Word(name, description);
+        word.Arity = ArgumentArity.ZeroOrOne;
+        return word;
+    }
+
     /// <summary>Gives the flag a second name.</summary>
     public static Option<T> Or<T>(this Option<T> flag, string alias)
     {
@@ -75,6 +83,17 @@ internal static class Flags
 
     /// <summary>Whether the flag was given.</summary>
     public static bool Has(this ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
+
+    /// <summary>Those of the flags that were given, each after a space, for a command that a message recommends.</summary>
+    public static string Repeat(this ParseResult parsed, IEnumerable<Option> options) => string.Concat(
+        from option in options
+        where parsed.Has(option)
+        from word in parsed.GetResult(option)!.Tokens.Select(static token => Quoted(token.Value)).Prepend(option.Name)
+        select $" {word}");
+
+    /// <summary>Double quotes keep a path with blanks together in every shell. The values are the user's own.</summary>
+    private static string Quoted(string value) =>
+        value.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' or '/' or ':') ? value : $"\"{value}\"";
 
     private static Option<T?> NumberOf<T>(string name, string valueName, string description)
         where T : struct, INumber<T> => new(name)

@@ -72,6 +72,20 @@ internal sealed class Presenter(ToolContext context, OutputForm form)
         }
     }
 
+    /// <summary>Puts what has been shown before the lines on standard error that follow, and out of the reach of kill -9.</summary>
+    public async Task FlushAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await context.Out.FlushAsync(cancellation).ConfigureAwait(false);
+            await context.Output.FlushAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (BrokenOutputException)
+        {
+            // A reader that has left, such as 'head', is no reason to give up a change.
+        }
+    }
+
     // Separate methods, so that plain text loads neither library.
     private void WriteJson(Listing listing) => context.Out.WriteDocument(JsonListing.Text(listing));
 

@@ -44,6 +44,12 @@ internal sealed class InputFormat(string form, TextWriter error)
             return false;
         }
 
+        // Without the separator, a blank line cannot be a record.
+        if (line is [] && KeySeparator is not null && input.Line > 1 && input.HasOnlyBlankLinesLeft())
+        {
+            return false;
+        }
+
         bool isBlankTombstone = NullMarker is [] && KeySeparator is null;
         if (line is [] && input.Line > 1 && !KeepsBlankEnd && !isBlankTombstone && input.IsAtEnd())
         {

@@ -70,6 +70,17 @@ internal sealed class RecordInput(Stream stream)
         return Unread.IsEmpty;
     }
 
+    /// <summary>Like <see cref="IsAtEnd"/>, but blank lines do not count as more input.</summary>
+    public bool HasOnlyBlankLinesLeft()
+    {
+        while (!Unread.ContainsAnyExcept("\r\n"u8) && !_hasEnded)
+        {
+            Fill();
+        }
+
+        return !Unread.ContainsAnyExcept("\r\n"u8);
+    }
+
     /// <summary>The whole input; null from the second call on.</summary>
     /// <exception cref="FormatException">The input is too long.</exception>
     public byte[]? ReadAll()

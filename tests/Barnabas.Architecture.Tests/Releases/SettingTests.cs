@@ -46,6 +46,11 @@ public sealed class SettingTests
     [
         path,
         .. command.Arguments.Select((argument, index) => $"{path} argument {index + 1}: {Values(argument.Arity)}"),
+
+        // An argument that has become optional still takes all that it took.
+        .. from one in command.Arguments.Index()
+           where one.Item.Arity.Equals(ArgumentArity.ZeroOrOne)
+           select $"{path} argument {one.Index + 1}: {Values(ArgumentArity.ExactlyOne)}",
         .. from option in command.Options
            from name in option.Aliases.Prepend(option.Name)
            select $"{path} {name}: {Values(option.Arity)}{(option.Required ? ", required" : "")}",

@@ -12,7 +12,7 @@ public sealed class UndoScreenTests(ShopInBrowser shop)
         // The spelling that a restore leaves.
         await shop.Site.Cluster.CreateTopicAsync("restored", 1, ("retention.ms", "-01"));
         var tab = await shop.OpenAsync("topic?topic=restored");
-        await tab.SeeAsync("barnabas topics set restored retention.ms=default");
+        await tab.SeeAsync("barnabas topics set restored retention.ms=<limit>");
         await tab.InspectAsync("lifted");
 
         await shop.Site.CallAsync("PUT topic/config?topic=restored", new Dictionary<string, string> { ["retention.ms"] = "-1" });

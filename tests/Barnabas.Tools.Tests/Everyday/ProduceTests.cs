@@ -112,6 +112,7 @@ public sealed class ProduceTests : Workstation
 
     [Theory]
     [InlineData("--key-separator : --null-marker -", "a:1:2\nb:-\n-:\n\n", "a=1:2|b=null|null=")]
+    [InlineData("--key-separator :", "a:1\r\n\r\n\n\n", "a=1")]
     [InlineData("--input whole -k a", "1\n2\n", "a=1\n2\n")]
     [InlineData("", "1\n\n2\n\n", "null=1|null=|null=2")]
     [InlineData("--raw", "1\n\n", "null=1|null=")]

@@ -208,7 +208,7 @@ public sealed class PointOnDemandTests
             await LostCluster.SendAsync(producer, Orders, keys[^1]);
         }
 
-        Assert.EndsWith("barnabas undo orders --config server.properties\n", (await emptying).Error);
+        Assert.EndsWith($"barnabas undo orders --config server.properties --bootstrap-server {site.Kafka.BootstrapServers}\n", (await emptying).Error);
         Assert.DoesNotContain((0, "0"), await site.ReadAsync(Orders));
         await UntilSavedAsync(admin, "orders");
         await RestoreAsync(site, "--since start --as copy");

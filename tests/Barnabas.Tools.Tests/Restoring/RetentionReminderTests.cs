@@ -30,9 +30,10 @@ public sealed class RetentionReminderTests
         Assert.DoesNotContain(Reminder, (await RunAsync(site, "cluster status")).Succeeded().Out);
 
         string command = described.Error.TrimEnd().Split("  barnabas ")[^1];
-        Assert.Equal("topics set orders retention.ms=default retention.bytes=default", command);
-        (await RunAsync(site, command)).Succeeded();
-        await site.UntilSetAsync("retention.ms", null);
+        Assert.Equal("topics set orders retention.ms=<limit> retention.bytes=<limit>", command);
+        (await RunAsync(site, command)).Failed();
+        (await RunAsync(site, $"{command.Replace("<limit>", "7200000")} --yes")).Succeeded();
+        await site.UntilSetAsync("retention.ms", "7200000");
         Assert.DoesNotContain(Reminder, (await DescribeAsync(site)).Error);
     }
 

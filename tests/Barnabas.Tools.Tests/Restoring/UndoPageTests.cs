@@ -3,6 +3,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Records;
+using Barnabas.Testing;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Restoring;
@@ -86,6 +87,60 @@ public sealed class UndoPageTests
         {
             Dictionary<TopicPartition, OffsetAndMetadata> offsets = new() { [new TopicPartition("orders", 0)] = new OffsetAndMetadata(offset) };
             (await site.Kafka.Admin.AlterConsumerGroupOffsetsAsync("billing", offsets)).EnsureSuccess();
+        }
+    }
+
+    [Fact]
+    public async Task A_groups_offsets_were_reset_or_deleted()
+    {
+        await using var site = await LostCluster.StartAsync(1, ("barnabas.remote.storage.backup.interval.ms", "500"));
+        await site.WriteAsync(UndoBench.Orders, "a0", "a1", "a2");
+        await site.CommitAsync(1);
+        await site.CommitAsync(2, "other");
+        await site.NextPointAsync();
+        string step = Assert.Single(StepsOf("A group's offsets", count: 1)).Replace("2026-03-02T09:14", $"{await NextMillisecondAsync()}");
+        (await RunAsync(site, "groups seek billing --to end --yes")).Succeeded();
+        await site.CommitAsync(3, "other");
+        await site.NextPointAsync();
+
+        Assert.Contains("would handle 2 records again", (await RunAsync(site, $"{step} --dry-run")).Succeeded().Error);
+        Assert.Contains("add --yes", (await RunAsync(site, step)).Failed().Error);
+        Assert.Contains("had no offsets in prices", (await RunAsync(site, $"{step} --topic prices --yes")).Failed().Error);
+        Assert.Equal(3, await site.CommittedAsync());
+        (await RunAsync(site, $"{step} --yes")).Succeeded();
+        Assert.Equal([1, 3], [await site.CommittedAsync(), await site.CommittedAsync("other")]);
+
+        (await site.Kafka.Admin.DeleteConsumerGroupsAsync(["billing"])).EnsureSuccess();
+        (await RunAsync(site, $"{step} --yes")).Succeeded();
+        Assert.Equal(1, await site.CommittedAsync());
+
+        await site.DeleteOrdersAsync();
+        await site.WriteAsync(UndoBench.Orders, "b0", "b1");
+        Assert.Contains("deleted or replaced since", (await RunAsync(site, $"{step} --yes")).Failed().Error);
+    }
+
+    [Fact]
+    public async Task A_subject_was_deleted()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        using var folder = new TemporaryDirectory();
+        string file = Path.Combine(folder.Path, "order.avsc");
+        await File.WriteAllTextAsync(file, """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""");
+        string[] steps = StepsOf("An ACL or a subject", count: 3);
+        await SchemasAsync(steps[2]);
+        string id = (await SchemasAsync("schemas list orders-value")).Split('\t')[1];
+        await SchemasAsync("schemas delete orders-value");
+
+        Assert.Equal(id, (await SchemasAsync(steps[0])).Split('\t')[1]);
+        await File.WriteAllTextAsync(file, await SchemasAsync(steps[1].Split(" > ")[0].Replace("7", id)));
+        await SchemasAsync(steps[2]);
+
+        Assert.Equal(id, (await SchemasAsync("schemas list orders-value")).Split('\t')[1]);
+
+        async Task<string> SchemasAsync(string command)
+        {
+            var words = command.Split(' ').Skip(1).Select(word => word == "order.avsc" ? file : word);
+            return (await OurTool.RunAsync("schemas", [.. words, "--url", kafka.SchemaRegistryUrl])).Succeeded().Out;
         }
     }
 

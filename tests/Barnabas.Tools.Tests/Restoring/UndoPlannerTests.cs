@@ -15,45 +15,57 @@ public sealed class UndoPlannerTests
     private const long Began = 1000 * Day;
 
     [Theory]
-    [InlineData("", null, "Nothing")]
-    [InlineData("A:0-5:7 A:0-9:7", "A:0-12:7", "Nothing")]
-    [InlineData("A:0-5:7 A:0-9:30", "A:0-9:30", "Nothing")]
+    [InlineData("", null, "")]
+    [InlineData("A:0-5:7 A:0-9:7", "A:0-12:7", "")]
+    [InlineData("A:0-5:7 A:0-9:30", "A:0-9:30", "")]
     [InlineData("A:0-5:7 A:0-9:7", null, "Restore A since 2")]
     [InlineData("A:0-5:7 B:0-1:7", "B:0-3:7", "Restore A since 1")]
-    [InlineData("A:0-5:7 B:0-1:7", "C:0-3:7", "Restore B since 2")]
-    [InlineData("A:0-0:7", "B:0-3:7", "Nothing")]
+    [InlineData("A:0-5:7 B:0-1:7", "C:0-3:7", "Restore A since 1, Restore B since 2")]
+    [InlineData("A:0-5:7 B:0-0:7", "C:0-3:7", "Restore A since 1")]
+    [InlineData("A:0-0:7", "B:0-3:7", "")]
+    [InlineData("A:0-0:7", null, "Restore A since 1")]
+    [InlineData("A:0-5:7 A:5-5:7", null, "Restore A since 1, Restore A since 2")]
+    [InlineData("A:0-5:7 A:5-5:7", "B:0-3:7", "Restore A since 1")]
+    [InlineData("A:0-5:7 A:0-5:1", null, "Restore A since 2")]
     [InlineData("A:0-5:7 B:0-2:7:filling=A", null, "Restore A since 1")]
     [InlineData("A:0-5:7 A:0-9:7", "A:9-9:7", "Restore A since 2")]
     [InlineData("A:0-5:7 A:3-9:7 A:5-9:7", "A:5-9:7", "Restore A since 1")]
     [InlineData("A:0-5:7 A:0-9:7", "A:0-9:1", "SetLimits A since 2")]
-    [InlineData("A:0-5:7 A:0-9:1", "A:0-9:7", "Nothing")]
+    [InlineData("A:0-5:7 A:0-9:1", "A:0-9:7", "")]
     [InlineData("A:0-5:7 A:0-9:0 A:9-9:0", "A:9-9:30", "Restore A since 1")]
-    [InlineData("A:0-5:7 B:0-5:7", "B:5-5:7", "Restore B since 2")]
-    [InlineData("A:0-5:7", "A:5-5:7:held=A", "Restore A since 77")]
-    [InlineData("A:0-5:7", "B:0-1:7:held=A", "Restore A since 77")]
-    [InlineData("A:0-5:7", "B:0-1:7:filling=A", "Restore A since 77")]
-    [InlineData("A:0-5:7 A:5-5:7:held=A", null, "Restore A since 77")]
-    [InlineData("A:0-5:7 B:0-1:7:held=A", null, "Restore A since 77")]
-    [InlineData("A:0-5:7 B:0-1:7:held=A C:0-5:7", "C:5-5:7", "Restore A since 77")]
+    [InlineData("A:0-5:7 B:0-5:7", "B:0-5:1", "Restore A since 1, SetLimits B since 2")]
+    [InlineData("A:0-5:7 B:0-5:7", "B:5-5:7", "Restore A since 1, Restore B since 2")]
+    [InlineData("A:0-5:7 A:5-5:7:held=A", null, "Finish A")]
+    [InlineData("A:0-5:7 B:0-1:7:held=A", null, "Finish A")]
+    [InlineData("A:0-5:7 B:0-1:7:held=A C:0-5:7", "C:5-5:7", "Finish A")]
+    [InlineData("A:0-5:7 B:0-1:7:held=A C:0-5:7", null, "Restore A since 77, Restore C since 3")]
     [InlineData("A:0-5:7:held=A A:0-9:7", null, "Restore A since 2")]
-    public void The_plan_follows_from_the_history_and_the_present_topic(string history, string? present, string expected) =>
-        Assert.Equal(expected, Plan(history, present, isRestored: false, ageMs: 0));
+    public void The_losses_follow_from_the_history_and_the_present_topic(string history, string? present, string expected) =>
+        Assert.Equal(expected, Losses(history, present, links: "", ageMs: 0));
 
     [Theory]
-    [InlineData("A:0-5:7", "B:0-9:7", "Nothing")]
-    [InlineData("A:5-5:7:held=A B:0-0:-1:filling=A B:3-9:7", "B:3-9:7", "Nothing")]
-    [InlineData("A:5-5:7:held=A B:0-9:7", "B:9-9:7", "Restore B since 2")]
-    public void A_restore_is_not_repeated(string history, string present, string expected) =>
-        Assert.Equal(expected, Plan(history, present, isRestored: true, ageMs: 0));
+    [InlineData("A:0-5:7", "B:0-9:7", "AB", "")]
+    [InlineData("A:5-5:7:held=A B:0-0:-1:filling=A B:3-9:7", "B:3-9:7", "AB", "")]
+    [InlineData("A:0-5:7 A:5-5:7:held=A B:0-9:7", "B:0-9:7", "AB", "")]
+    [InlineData("A:5-5:7:held=A B:0-9:7", "B:9-9:7", "AB", "Restore B since 2")]
+    [InlineData("A:0-5:7 B:0-1:7 B:1-1:7:held=A C:0-6:7", null, "BC", "Restore C since 4")]
+    [InlineData("A:0-5:7 B:0-5:7", "C:0-5:7", "AB BC", "")]
+    [InlineData("A:0-5:7 B:0-1:7", "C:0-1:7", "BC", "Restore A since 1 (passed over)")]
+    [InlineData("A:0-5:7 B:0-1:7", "C:0-5:7", "AC", "Copy B since 2 (passed over)")]
+    [InlineData("A:0-5:7 A:5-9:7", "B:5-9:7", "AB", "Copy A since 1 (passed over)")]
+    [InlineData("A:0-5:7 A:0-9:7", "B:0-5:7", "AB", "Copy A since 2 (passed over)")]
+    public void A_restore_is_not_repeated_and_hides_nothing(string history, string? present, string links, string expected) =>
+        Assert.Equal(expected, Losses(history, present, links, ageMs: 0));
 
     [Theory]
-    [InlineData("A:0-5:7 A:3-9:7", "A:5-9:7", 7, "Nothing")]
+    [InlineData("A:0-5:7 A:3-9:7", "A:5-9:7", 7, "")]
     [InlineData("A:0-5:7 A:3-9:7", "A:5-9:7", 6, "Restore A since 1")]
+    [InlineData("A:0-5:7 A:3-9:7", null, 7, "Restore A since 2")]
     [InlineData("A:0-5:7 A:3-9:7", "A:3-9:1", 7, "SetLimits A since 2")]
-    [InlineData("A:0-5:7 A:0-5:1 A:0-9:7", "A:3-9:7", 7, "Nothing")]
+    [InlineData("A:0-5:7 A:0-5:1 A:0-9:7", "A:3-9:7", 7, "")]
     [InlineData("A:0-5:-1", "A:5-9:-1", 900, "Restore A since 1")]
-    public void Records_that_have_expired_are_no_mistake(string history, string present, int days, string expected) =>
-        Assert.Equal(expected, Plan(history, present, isRestored: false, days * Day));
+    public void Records_that_have_expired_are_no_mistake(string history, string? present, int days, string expected) =>
+        Assert.Equal(expected, Losses(history, present, links: "", days * Day));
 
     [Theory]
     [InlineData("A:0-5:7 A:0-5:3 A:0-5:1", 7, 0, "")]
@@ -93,21 +105,36 @@ public sealed class UndoPlannerTests
     [InlineData("copying:backup/c~point.3/tUhPDcXgTYqq51kyxS8Cjg")]
     public void A_mark_keeps_its_text(string value) => Assert.Equal(value, $"{RestoreMark.Parse(value)}");
 
-    private static string Plan(string history, string? present, bool isRestored, long ageMs)
+    /// <summary>A link such as "AB" says that B is the result of restoring A.</summary>
+    private static string Losses(string history, string? present, string links, long ageMs)
     {
         TopicState[] states = StatesOf(history);
-        TopicState? live = present is null ? null : StateOf(present, states.Length + 1);
-        TopicState[] own = live is null ? [] : [.. states.Where(state => state.Topic.Id == live.Topic.Id && !state.IsIncomplete), live];
+        var lineage = new TopicLineage(states, present is null ? null : StateOf(present, states.Length + 1));
+        foreach (string link in links.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            lineage.Link(lineage.StatesOf(IdOf(link[0]))[^1], lineage.StatesOf(IdOf(link[1]))[^1]);
+        }
+
+        if (lineage.Unfinished?.Mark is { } mark)
+        {
+            return $"Finish {LetterOf(mark)}";
+        }
+
         Deletion[] deletions =
         [
-            .. from step in own.Zip(own.Skip(1))
+            .. from last in lineage.Topics
+               let own = lineage.StatesOf(last.Topic.Id)
+               from step in own.Zip(own.Skip(1))
                where step.Second.Copies[0].Start > step.First.Copies[0].Start
                select new Deletion(step.First, step.Second, 0) { NewestMs = Began - ageMs, BytesPerOffset = 100 },
         ];
-        UndoPlan plan = new UndoPlanner("orders", "cluster", states, live).Plan(isRestored, deletions);
-        Assert.Equal(plan.Action == UndoAction.Nothing, plan.Findings.Count == 0);
-        return plan.Mark is { } mark ? $"{plan.Action} {(char)mark.Source.ToByteArray()[0]} since {mark.Since}" : $"{plan.Action}";
+        List<Loss> losses = new UndoPlanner("orders", "cluster", lineage, deletions).List();
+        Assert.Distinct(losses.Select(static loss => loss.Before.Round));
+        return string.Join(", ", losses.Select(
+            static loss => $"{loss.Action} {LetterOf(loss.Mark)} since {loss.Mark.Since}{(loss.IsPassedOver ? " (passed over)" : "")}"));
     }
+
+    private static char LetterOf(RestoreMark mark) => (char)mark.Source.ToByteArray()[0];
 
     private static TopicState[] StatesOf(string history) =>
         [.. history.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static (state, index) => StateOf(state, index + 1))];

@@ -34,6 +34,8 @@ internal sealed class CopyLayer
 
     public IEnumerable<PartitionReport> Reports => _partitions.Select(static partition => partition.Report);
 
+    public long PackedBytes => _partitions.Sum(static partition => partition.Log.Packed?.Bytes ?? 0);
+
     public IEnumerable<string> Damage => RestoreWarnings.OfDamage(Facts, _partitions, isCopy: true)
         .Concat(RestoreWarnings.OfMissingStarts(Facts.Cluster, _partitions.Select(static partition => partition.Log)));
 

@@ -68,6 +68,21 @@ internal static class PointSurvey
         ];
     }
 
+    /// <summary>Reads only the offsets of all consumer groups and share groups.</summary>
+    public static Task<RestoreFacts> ReadOffsetsAsync(Guid backup, ChosenPoint chosen, IObjectStore store, CancellationToken cancellation)
+    {
+        SavedTopic[] topics = [.. chosen.Point.Cluster.Topics.Where(static topic => SavedTopics.HasPositions(topic.Name))];
+        var facts = new RestoreFacts(chosen.Point.Cluster with { Topics = topics })
+        {
+            Id = backup,
+            Offsets = ShardsOf(TopicName.ConsumerOffsets),
+            Queues = ShardsOf(TopicName.ShareGroupState),
+        };
+        return AddAsync(facts, chosen, store, cancellation);
+
+        OffsetsBackup?[] ShardsOf(string name) => new OffsetsBackup?[Array.Find(topics, topic => topic.Name == name)?.Partitions.Count ?? 0];
+    }
+
     private static LogCopy? CopyOf(RestoreFacts facts, ChosenPoint chosen, SavedTopic topic, int index)
     {
         var key = (topic.Id, index);

@@ -1,5 +1,4 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Metadata;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Tiering.Layout;
@@ -49,6 +48,10 @@ internal sealed class TopicCopy
     public IReadOnlyList<AbortReport> Undecided { get; private set; } = [];
 
     public IEnumerable<string> Damage => _layers.SelectMany(static layer => layer.Damage).Union(Joined?.Unreadable ?? []);
+
+    /// <summary>An estimate of the records' size, which counts whole segments and packed ranges.</summary>
+    public long Bytes => _layers.Sum(static layer => layer.PackedBytes)
+        + Facts.Stored.Values.SelectMany(static log => log.Segments).Sum(static segment => (long)segment.SizeInBytes);
 
     private RestoreFacts Facts => _layers[^1].Facts;
 
@@ -118,23 +121,13 @@ internal sealed class TopicCopy
             ChosenPoint chosen = earlier is null
                 ? Facts.Point!
                 : new ChosenPoint(Joined!.Points.List, await Joined.Points.ReadAsync(earlier).ConfigureAwait(false), TakesAll: false);
-            SavedTopic[] topics = [.. chosen.Point.Cluster.Topics.Where(static topic => SavedTopics.HasPositions(topic.Name))];
-            var facts = new RestoreFacts(chosen.Point.Cluster with { Topics = topics })
-            {
-                Id = Facts.Id,
-                Offsets = ShardsOf(topics, TopicName.ConsumerOffsets),
-                Queues = ShardsOf(topics, TopicName.ShareGroupState),
-            };
-            facts = await PointSurvey.AddAsync(facts, chosen, _segments.Store, _cancellation).ConfigureAwait(false);
+            RestoreFacts facts = await PointSurvey.ReadOffsetsAsync(Facts.Id, chosen, _segments.Store, _cancellation).ConfigureAwait(false);
             return new TopicGroups(OfTopic(facts.Offsets), OfTopic(facts.Queues), facts.Packs!.Damage);
         }
         catch (ObjectStoreException failure) when (failure.Fault == StoreFault.Unreadable)
         {
             return new TopicGroups([], [], [failure.Message]);
         }
-
-        static OffsetsBackup?[] ShardsOf(SavedTopic[] topics, string name) =>
-            new OffsetsBackup?[Array.Find(topics, topic => topic.Name == name)?.Partitions.Count ?? 0];
 
         OffsetOfGroup[] OfTopic(IEnumerable<OffsetsBackup?> shards) =>
         [

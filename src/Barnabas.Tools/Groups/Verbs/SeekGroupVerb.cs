@@ -5,7 +5,6 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Operations.Offsets;
 using Barnabas.Tools.CommandLine;
-using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Topics;
 
@@ -72,19 +71,11 @@ internal sealed class SeekGroupVerb : Tool
             CheckOffset(steps);
         }
 
-        long skipped = steps.Sum(static step => Math.Max(step.Change ?? step.To - step.Start, 0));
-        long repeated = steps.Sum(static step => Math.Max(-step.Change ?? 0, 0));
-        string effect = (skipped, repeated) switch
-        {
-            (0, 0) => "neither skip nor repeat records",
-            (_, 0) => $"skip {Counted.Of(skipped, "record")}",
-            (0, _) => $"handle {Counted.Of(repeated, "record")} again",
-            _ => $"skip {Counted.Of(skipped, "record")}, and handle {Counted.Of(repeated, "record")} again",
-        };
+        string effect = SeekText.EffectOf(steps);
         if (!run.Has(DryRun))
         {
             // A rewind loses nothing, so a script needs no --yes for it.
-            if (skipped > 0 || (repeated > 0 && run.Context.IsInputTerminal))
+            if (SeekText.Skipped(steps) > 0 || (SeekText.Repeated(steps) > 0 && run.Context.IsInputTerminal))
             {
                 await Confirmation.RequireAsync(run, $"makes {group.Name} {effect}").ConfigureAwait(false);
             }
@@ -92,9 +83,7 @@ internal sealed class SeekGroupVerb : Tool
             await seek.ApplyAsync(group.Name, group.IsQueue, steps.ToDictionary(static step => step.Partition, static step => step.To)).ConfigureAwait(false);
         }
 
-        var listing = new Listing("Offsets", "Topic", "Partition", "From", "To");
-        Array.ForEach(steps, step => listing.Add(step.Partition.Topic, step.Partition.Partition, step.From, step.To));
-        run.Results.Show(listing, isWide: false);
+        run.Results.Show(SeekText.ListingOf(steps), isWide: false);
         run.Report(group.Name, run.Has(DryRun) ? $"would {effect}. Nothing was changed" : $"will {effect}");
         return 0;
     }

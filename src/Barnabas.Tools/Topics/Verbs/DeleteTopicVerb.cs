@@ -38,7 +38,7 @@ internal sealed class DeleteTopicVerb : Tool
         (await admin.DeleteTopicsAsync([topic.Name], null, run.Cancellation).ConfigureAwait(false))[topic.Name].EnsureSuccess();
         run.Results.Tell($"Deleted topic {topic.Name}.");
         run.Report(topic.Name, "no longer exists");
-        KnownTopic.Advise(run, point?.AdviceAfterDeletion);
+        KnownTopic.Advise(run, point?.AdviceAfterDeletion(run.Parsed.Repeat(Connection.All)));
         return 0;
     }
 }

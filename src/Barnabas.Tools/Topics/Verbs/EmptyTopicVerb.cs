@@ -46,7 +46,7 @@ internal sealed class EmptyTopicVerb : Tool
             { } records => $"still has {Counted.Of(records, "record")} that arrived while the command ran",
             null => "still has any records that arrived while the command ran",
         });
-        KnownTopic.Advise(run, point?.AdviceAfterEmptying);
+        KnownTopic.Advise(run, point?.AdviceAfterEmptying(run.Parsed.Repeat(Connection.All)));
         return 0;
     }
 }

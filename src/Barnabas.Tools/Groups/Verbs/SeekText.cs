@@ -1,0 +1,28 @@
+using Barnabas.Operations.Offsets;
+using Barnabas.Tools.Presenting;
+
+namespace Barnabas.Tools.Groups.Verbs;
+
+/// <summary>Describes the planned move of a group's offsets. Pure.</summary>
+internal static class SeekText
+{
+    public static long Skipped(SeekStep[] steps) => steps.Sum(static step => Math.Max(step.Change ?? step.To - step.Start, 0));
+
+    public static long Repeated(SeekStep[] steps) => steps.Sum(static step => Math.Max(-step.Change ?? 0, 0));
+
+    /// <summary>Continues "The group will".</summary>
+    public static string EffectOf(SeekStep[] steps) => (Skipped(steps), Repeated(steps)) switch
+    {
+        (0, 0) => "neither skip nor repeat records",
+        (var skipped, 0) => $"skip {Counted.Of(skipped, "record")}",
+        (0, var repeated) => $"handle {Counted.Of(repeated, "record")} again",
+        var (skipped, repeated) => $"skip {Counted.Of(skipped, "record")}, and handle {Counted.Of(repeated, "record")} again",
+    };
+
+    public static Listing ListingOf(SeekStep[] steps)
+    {
+        var listing = new Listing("Offsets", "Topic", "Partition", "From", "To");
+        Array.ForEach(steps, step => listing.Add(step.Partition.Topic, step.Partition.Partition, step.From, step.To));
+        return listing;
+    }
+}
