@@ -66,7 +66,7 @@ public sealed class RecordScreenTests(ShopInBrowser shop)
     }
 
     [Fact]
-    public async Task A_compacted_topic_shows_the_latest_value_of_each_key_and_says_when_keys_are_missing()
+    public async Task A_compacted_topic_shows_the_latest_value_of_each_key_and_a_small_one_is_read_whole()
     {
         await shop.Site.Cluster.CreateTopicAsync("tariffs", 1, ("cleanup.policy", "compact"));
         await using var producer = shop.Site.Cluster.CreateProducer<string, string?>();
@@ -77,12 +77,9 @@ public sealed class RecordScreenTests(ShopInBrowser shop)
 
         var tab = await shop.OpenAsync("topic?topic=tariffs");
         await tab.PressAsync("Show each key's latest value");
-        await tab.SeeAsync("200 keys");
-        await tab.SeeAsync("This list is incomplete");
+        await tab.SeeAsync("249 keys");
         await tab.SeeAsync("sku-248 <b>sold out</b>");
         await tab.InspectAsync("latest");
-        await tab.PressAsync("Load more");
-        await tab.SeeAsync("249 keys");
         await tab.SeeAsync("""250 sku-0 {"price":250}""");
         await tab.MissAsync("incomplete");
         await tab.MissAsync("sku-249");

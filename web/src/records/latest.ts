@@ -17,10 +17,11 @@ export interface Progress {
     isUnstarted: boolean;
 }
 
-export const latestPageSize = 200,
-    maxValues = 5000,
-    maxSize = 32 * 2 ** 20,
-    maxRunMs = 30_000;
+export const maxValues = 5000,
+    maxSize = 32 * 2 ** 20;
+
+/** Whether a search has read enough to wait for the user. A small topic is read whole. */
+export const pauses = (added: Pick<Progress, "values" | "size">, ms: number) => (added.values >= 200 && added.size >= 2 ** 20) || ms >= 30_000;
 
 /** Why the search cannot go on, if it has reached a limit. */
 export function limitOf({ values, size, keyLimit }: Pick<Progress, "values" | "size" | "keyLimit">) {
@@ -37,5 +38,5 @@ export function incompleteness(progress: Progress, topic: string) {
     const limit = left && limitOf(progress);
     const incomplete = `This list is incomplete. ${lack}`;
     if (limit) return `${incomplete} ${limit} Narrow the search, or run: barnabas consume ${topic} --latest`;
-    return left && !isBusy ? `${incomplete} Press Load more below the list.` : incomplete;
+    return left && !isBusy ? `${incomplete} Press Load more.` : incomplete;
 }

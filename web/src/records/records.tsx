@@ -88,6 +88,11 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
             { ...search, values: search.records.length, left, hasFailed: !!search.error || search.gaps.length > 0, isUnstarted: !search.rest },
             topic,
         );
+    const more = left > 0 && !search.isAtLimit && (
+        <div class="row end">
+            <button onClick={search.resume}>Load more</button>
+        </div>
+    );
     const status = [
         search.isLive ? (search.isBusy ? "Live" : "Paused") : search.isBusy && "Searching…",
         count(search.records.length, search.isLatest ? "key" : "record"),
@@ -168,6 +173,7 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
                         (hasPastedSchema ? " A pasted schema serves only this page; filters use the registry." : "")}
             </Notice>
             <Notice tone="warn">{lack}</Notice>
+            {search.isLatest && more}
             <Notice tone="warn">
                 {search.isLatest &&
                     isCompacted &&
@@ -185,17 +191,13 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
                     search.isBusy || left || search.error || search.gaps.length || lack
                         ? "Nothing so far."
                         : search.isLatest
-                          ? `No key has a value${filter ? " that matches the filter" : ""}.`
+                          ? `No key has a value${filter ? " that matches the filter" : ""}. For deleted keys, press Show all records.`
                           : filter
                             ? `No ${search.unreadable ? "readable " : ""}record matches the filter.`
                             : "There are no records here."
                 }
             />
-            {left > 0 && !search.isAtLimit && (
-                <div class="row end">
-                    <button onClick={search.resume}>Load more</button>
-                </div>
-            )}
+            {!search.isLatest && more}
             <details>
                 <summary>How to write a filter</summary>
                 <dl class="examples">

@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { call, messageOf, url } from "../page/api";
 import { follow } from "../page/live";
-import { latestPageSize, limitOf, maxRunMs } from "./latest";
+import { limitOf, pauses } from "./latest";
 
 export type Part = "key" | "value";
 
@@ -180,7 +180,9 @@ export function useSearch(topic: string, query: Query) {
                 const before = found.rest;
                 found = (isLatest ? appendLatest : append)(found, page);
                 const added = found.records.length - start.records.length;
-                const wantsMore = isLatest ? added < latestPageSize && Date.now() - began < maxRunMs && !isAtLimit(found) : added < pageSize;
+                const wantsMore = isLatest
+                    ? !pauses({ values: added, size: found.size - start.size }, Date.now() - began) && !isAtLimit(found)
+                    : added < pageSize;
                 found.isBusy = !isStuck(page, before) && offsetsIn(found.rest) > 0 && wantsMore;
             } catch (failure) {
                 found = { ...found, error: messageOf(failure), isBusy: false };
