@@ -123,8 +123,10 @@ public sealed class FakeBroker : RecordedScript, IRequestProcessor, IAsyncDispos
         IRequest body = ApiTable.CreateRequest(key);
         body.Decode(ref reader, version);
         var asked = new FakeRequest(Id, NumberOf(request.Connection), key, version, header.ClientId, body, _cluster.Elapsed());
+        // Taken before a test can see the request. Otherwise a retry that the test provokes could get this request's reply.
+        var script = TakeNext(key) ?? _cluster.TakeNext(key) ?? Always(key) ?? _cluster.Always(key);
         _cluster.Record(asked);
-        FakeReply reply = (TakeNext(key) ?? _cluster.TakeNext(key) ?? Always(key) ?? _cluster.Always(key))?.Invoke(asked) ?? FakeReply.Default;
+        FakeReply reply = script?.Invoke(asked) ?? FakeReply.Default;
         _ = ReplyAsync(request, asked, correlation, reply);
     }
 
