@@ -160,13 +160,16 @@ internal sealed class ClassicMembership(ConsumerOptions options, IReadOnlyList<I
         }
     }
 
-    public void OnPoll(long nowMs)
+    public bool OnPoll(long nowMs)
     {
         _lastPollMs = nowMs;
-        if (_state == ClassicState.Stale && Pending is null)
+        bool isBack = _state == ClassicState.Stale && Pending is null;
+        if (isBack)
         {
             Prepare(BackReason);
         }
+
+        return isBack;
     }
 
     public bool Rejoin(string reason)

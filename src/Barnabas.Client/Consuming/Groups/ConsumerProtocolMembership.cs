@@ -182,13 +182,16 @@ internal sealed class ConsumerProtocolMembership(ConsumerOptions options, string
         Reconcile();
     }
 
-    public void OnPoll(long nowMs)
+    public bool OnPoll(long nowMs)
     {
         _lastPollMs = nowMs;
-        if (_state == State.Stale && Pending is null)
+        bool isBack = _state == State.Stale && Pending is null;
+        if (isBack)
         {
             Join(nowMs);
         }
+
+        return isBack;
     }
 
     public void OnRebalanced(Rebalance rebalance, long nowMs)

@@ -150,8 +150,7 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
         bool isBack;
         lock (_loop.Gate)
         {
-            isBack = _membership!.Identity.IsOutside;
-            _membership.OnPoll(Now);
+            isBack = _membership!.OnPoll(Now);
             // If a failure cost the consumer its partitions, the application gives them up before it gets the error.
             pending = _membership.Pending;
             failure = pending is null ? _membership.TakeFailure() : null;
@@ -159,7 +158,7 @@ internal sealed class GroupParticipation(ConsumerOptions options, ClusterClient 
 
         if (isBack || failure is not null)
         {
-            // This poll may let a consumer that has dropped out join again, or the membership try again after a failure.
+            // Only if the loop has something new to do. The loop wakes the poll in turn, so the two would otherwise spin.
             _loop.Wake();
         }
 

@@ -48,7 +48,8 @@ internal interface IGroupMembership
 
     void OnMetadata(ClusterView view, long nowMs);
 
-    void OnPoll(long nowMs);
+    /// <summary>Returns true if the member had left for lack of polls, and now joins again.</summary>
+    bool OnPoll(long nowMs);
 
     /// <summary>Requests a rebalance, unless one is in progress. False if the protocol has no such request.</summary>
     bool Rejoin(string reason);
