@@ -13,6 +13,7 @@ public sealed class ManualTime : TimeProvider
 
     private readonly DateTimeOffset _start;
     private readonly List<ManualTimer> _timers = [];
+    private readonly IdleWatch _work = new();
     private readonly Lock _gate = new();
 
     // Guarded by the lock.
@@ -25,7 +26,11 @@ public sealed class ManualTime : TimeProvider
     {
     }
 
-    public ManualTime(DateTimeOffset start) => _start = start;
+    public ManualTime(DateTimeOffset start)
+    {
+        _start = start;
+        _work.Adopt();
+    }
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -49,7 +54,11 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
-    public override long GetTimestamp() => Elapsed.Ticks;
+    public override long GetTimestamp()
+    {
+        _work.Adopt();
+        return Elapsed.Ticks;
+    }
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
@@ -80,6 +89,12 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
+    /// <summary>
+    /// Completes when the code that uses this clock is at rest: none of its work runs on the thread pool, or is queued there. The clock does not move. Sockets
+    /// and dedicated threads are not watched. If the code never rests, the wait ends after two seconds, and later waits end sooner.
+    /// </summary>
+    public Task IdleAsync() => _work.IdleAsync();
+
     /// <summary>Completes when a timer is due between these two distances from now. Returns how far away it is.</summary>
     public async Task<TimeSpan> WaitForTimerAsync(TimeSpan nearest, TimeSpan farthest)
     {
@@ -88,7 +103,7 @@ public sealed class ManualTime : TimeProvider
             Task changed;
             lock (_gate)
             {
-                if (_timers.Select(timer => timer.Due - _elapsed).Where(wait => wait >= nearest && wait <= farthest).Order().Cast<TimeSpan?>().FirstOrDefault() is { } found)
+                if (FindTimer(nearest, farthest) is { } found)
                 {
                     return found;
                 }
@@ -100,12 +115,17 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
-    /// <summary>Waits for a timer that is due between these two distances from now, and moves the clock there.</summary>
-    public async Task PassAsync(TimeSpan nearest, TimeSpan farthest) => Advance(await WaitForTimerAsync(nearest, farthest).ConfigureAwait(false));
+    /// <summary>Waits for a timer that is due between these two distances from now, and for <see cref="IdleAsync"/>. Then moves the clock there.</summary>
+    public async Task PassAsync(TimeSpan nearest, TimeSpan farthest)
+    {
+        TimeSpan first = await WaitForTimerAsync(nearest, farthest).ConfigureAwait(false);
+        await IdleAsync().ConfigureAwait(false);
+        Advance(FindTimer(nearest, farthest) ?? first);
+    }
 
     /// <summary>
-    /// Until the task completes, moves the clock to the next timer whenever one is due within a step. So time passes only while something waits for it, and
-    /// longer waits, such as timeouts, do not expire.
+    /// Until the task completes, moves the clock to the next timer whenever one is due within a step and the code is at rest: see <see cref="IdleAsync"/>. So
+    /// time passes only while everything waits for it, and longer waits, such as timeouts, do not expire.
     /// </summary>
     /// <exception cref="TimeoutException">The task has been waiting for something other than a timer for a minute of real time.</exception>
     public async Task RunAsync(Task task, TimeSpan? step = null)
@@ -113,22 +133,18 @@ public sealed class ManualTime : TimeProvider
         TimeSpan longest = step ?? DefaultStep;
         while (!task.IsCompleted)
         {
-            Task changed;
-            TimeSpan? wait;
-            lock (_gate)
+            Task changed = Volatile.Read(ref _changed).Task;
+            if (FindTimer(TimeSpan.MinValue, longest) is null)
             {
-                changed = _changed.Task;
-                wait = _timers.Count == 0 ? null : _timers.Min(timer => timer.Due) - _elapsed;
-            }
-
-            if (wait is { } soon && soon <= longest)
-            {
-                Advance(soon);
-                await Task.Yield();
+                await BoundedAsync(Task.WhenAny(task, changed)).ConfigureAwait(false);
                 continue;
             }
 
-            await BoundedAsync(Task.WhenAny(task, changed)).ConfigureAwait(false);
+            await Task.WhenAny(task, _work.IdleAsync(until: task)).ConfigureAwait(false);
+            if (!task.IsCompleted && FindTimer(TimeSpan.MinValue, longest) is { } soon)
+            {
+                Advance(soon);
+            }
         }
 
         await task.ConfigureAwait(false);
@@ -143,6 +159,7 @@ public sealed class ManualTime : TimeProvider
 
     internal bool Set(ManualTimer timer, TimeSpan dueTime, TimeSpan period)
     {
+        _work.Adopt();
         TaskCompletionSource changed;
         lock (_gate)
         {
@@ -177,6 +194,15 @@ public sealed class ManualTime : TimeProvider
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Returns the distance to the first timer that is due between these two distances from now; null if there is none.</summary>
+    private TimeSpan? FindTimer(TimeSpan nearest, TimeSpan farthest)
+    {
+        lock (_gate)
+        {
+            return _timers.Select(timer => (TimeSpan?)(timer.Due - _elapsed)).Where(wait => wait >= nearest && wait <= farthest).Min();
+        }
+    }
 
     private async Task BoundedAsync(Task task)
     {

@@ -15,6 +15,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Administration;
 
 /// <summary>How calls are routed, tried again and given up, at a fake cluster.</summary>
+[Collection<OnManualClock>]
 public sealed class AdminCallTests : IAsyncDisposable
 {
     private static readonly TopicPartition A0 = new("a", 0);

@@ -6,6 +6,7 @@ using Barnabas.Testing.Time;
 
 namespace Barnabas.Client.Tests.Administration;
 
+[Collection<OnManualClock>]
 public sealed class EveryBrokerTests
 {
     [Fact]

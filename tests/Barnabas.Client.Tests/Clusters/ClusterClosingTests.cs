@@ -7,6 +7,7 @@ using Barnabas.Testing.Fakes;
 namespace Barnabas.Client.Tests.Clusters;
 
 /// <summary>Whatever a client waits for, closing it ends the wait.</summary>
+[Collection<OnManualClock>]
 public sealed class ClusterClosingTests : IAsyncDisposable
 {
     private readonly ClientBench _bench = new();

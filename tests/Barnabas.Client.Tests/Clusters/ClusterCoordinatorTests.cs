@@ -7,6 +7,7 @@ using Barnabas.Testing.Fakes;
 
 namespace Barnabas.Client.Tests.Clusters;
 
+[Collection<OnManualClock>]
 public sealed class ClusterCoordinatorTests : IAsyncDisposable
 {
     private readonly ClientBench _bench = new(brokers: 3);

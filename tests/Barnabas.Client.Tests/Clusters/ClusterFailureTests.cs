@@ -7,6 +7,7 @@ using Barnabas.Testing.Fakes;
 namespace Barnabas.Client.Tests.Clusters;
 
 /// <summary>What a client tells its callers when a broker fails, and how it recovers.</summary>
+[Collection<OnManualClock>]
 public sealed class ClusterFailureTests : IAsyncDisposable
 {
     private readonly ClientBench _bench = new();

@@ -6,6 +6,7 @@ using Barnabas.Testing.Fakes;
 
 namespace Barnabas.Client.Tests.Clusters;
 
+[Collection<OnManualClock>]
 public sealed class ClusterMetadataTests : IAsyncDisposable
 {
     private readonly ClientBench _bench = new(brokers: 2);

@@ -7,6 +7,7 @@ using Barnabas.Testing.Time;
 
 namespace Barnabas.Client.Tests.Consuming;
 
+[Collection<OnManualClock>]
 public sealed class DeposedLeaderTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Producing;
 
 /// <summary>The clock stands still unless a test moves it, so a record that lingers is not sent.</summary>
+[Collection<OnManualClock>]
 public sealed class AdaptiveBatchingTests : IAsyncLifetime
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);

@@ -10,6 +10,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Producing;
 
 /// <summary>Serializers that fetch a schema first, as those of a schema registry do.</summary>
+[Collection<OnManualClock>]
 public sealed class AsyncSerializerTests : IAsyncLifetime
 {
     private readonly ManualTime _time = new();

@@ -8,6 +8,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Producing;
 
 /// <summary>A leader that is cut off from the other brokers, but not from the client, still believes that it leads.</summary>
+[Collection<OnManualClock>]
 public sealed class CutOffLeaderTests
 {
     [Fact]

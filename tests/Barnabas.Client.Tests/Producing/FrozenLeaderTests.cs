@@ -6,6 +6,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Producing;
 
 /// <summary>A leader that is frozen answers nothing, but its connections stay open.</summary>
+[Collection<OnManualClock>]
 public sealed class FrozenLeaderTests
 {
     /// <summary>

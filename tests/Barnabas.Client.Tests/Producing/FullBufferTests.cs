@@ -11,6 +11,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Producing;
 
 /// <summary>A producer whose <c>buffer.memory</c> is used up, against brokers that do what the test says.</summary>
+[Collection<OnManualClock>]
 public sealed class FullBufferTests : IAsyncLifetime
 {
     private const int BufferMemory = 40_000;
@@ -38,18 +39,14 @@ public sealed class FullBufferTests : IAsyncLifetime
         await _time.RunAsync(producer.SendAsync(new("t", "k", "1")));
         _cluster.On(ApiKey.Produce, FakeReply.Never);
         List<Task> sends = [];
-        Thread? sender = null;
         Task sending = Task.Run(() =>
         {
-            sender = Thread.CurrentThread;
             while (sends.Count < 1000 && sends is [] or [.., { IsFaulted: false }])
             {
                 sends.Add(producer.SendAsync(new(topic, "k", Kilobyte)));
             }
         });
 
-        // If the clock ran before the sender is blocked, the first sends would time out and make room for more.
-        await Wait.UntilAsync(() => Task.FromResult(sending.IsCompleted || (sends.Count >= 10 && sender!.ThreadState.HasFlag(ThreadState.WaitSleepJoin))));
         await _time.RunAsync(sending, TimeSpan.FromSeconds(11));
 
         Assert.InRange(sends.Count, 10, 2 * BufferMemory / Kilobyte.Length);

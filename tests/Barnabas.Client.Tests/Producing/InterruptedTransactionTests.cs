@@ -9,6 +9,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Producing;
 
 /// <summary>Transactions whose sends or commits are cancelled, aborted or timed out.</summary>
+[Collection<OnManualClock>]
 public sealed class InterruptedTransactionTests : IAsyncLifetime
 {
     private readonly ManualTime _time = new();
@@ -32,8 +33,6 @@ public sealed class InterruptedTransactionTests : IAsyncLifetime
             Time = _time,
             TransactionalId = "id",
             LingerMs = 0,
-            MaxBlockMs = int.MaxValue,
-            DeliveryTimeoutMs = int.MaxValue,
         });
     }
 

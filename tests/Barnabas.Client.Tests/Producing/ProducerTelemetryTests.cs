@@ -11,6 +11,7 @@ using Barnabas.Testing.Time;
 
 namespace Barnabas.Client.Tests.Producing;
 
+[Collection<OnManualClock>]
 public sealed class ProducerTelemetryTests : IAsyncLifetime
 {
     private const string Sent = "messaging.client.sent.messages";

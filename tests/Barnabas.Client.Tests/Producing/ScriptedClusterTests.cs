@@ -11,6 +11,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Producing;
 
 /// <summary>The producer against brokers that do what the test says, in the test's time.</summary>
+[Collection<OnManualClock>]
 public sealed class ScriptedClusterTests : IAsyncLifetime
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
@@ -184,7 +185,6 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
         {
             await _time.RunAsync(producer.SendAsync(new("busy", "k", "1")));
             Task asked = _cluster.AskedAsync(ApiKey.Metadata, _cluster.Count(ApiKey.Metadata) + 1);
-            // The age of metadata begins with its answer, which may still be under way: time must not pass before the client waits for its end.
             await _time.PassAsync(TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(8));
             await _time.RunAsync(asked);
         }
@@ -217,8 +217,6 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
         // Taken in by what is known before the answer, and sent after it.
         Task<RecordMetadata> sent = producer.SendAsync(new("t", "k", "2"));
         answer.SetResult();
-        // The next question is soon, where the producer has missed the topic already, or when this answer is old.
-        await _time.WaitForTimerAsync(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(8));
 
         Assert.Equal(1, (await _time.RunAsync(sent, TimeSpan.FromSeconds(21))).Offset);
     }
@@ -234,8 +232,6 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
         await using var producer = Producer(static options => options with { MaxBlockMs = 5000 });
 
         var sent = producer.SendAsync(new("t", "k", "1"));
-        // The first attempt is over when the next one is waited for.
-        await _time.WaitForTimerAsync(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2));
         var timeout = await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(sent, TimeSpan.FromSeconds(10)));
 
         Assert.StartsWith("t is not in the metadata within max.block.ms, which is 5000: No connection to ", timeout.Message, StringComparison.Ordinal);
@@ -253,21 +249,10 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
             await broker.StopAsync();
         }
 
-        // Has the producer look for its brokers, before the time of the record that it could send runs out. It waits for a moment after the last metadata; when it
-        // waits again, an attempt has failed.
-        var blocked = producer.SendAsync(new("other", "k", "1"));
-        await _time.PassAsync(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(1));
-        await _time.WaitForTimerAsync(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(1));
-        await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(blocked, TimeSpan.FromSeconds(10)));
+        // Has the producer look for its brokers, before the time of the record that it could send runs out.
+        await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(producer.SendAsync(new("other", "k", "1")), TimeSpan.FromSeconds(10)));
 
-        // In small steps, so that the clock cannot reach the delivery timeout before the producer's thread has seen the failures.
-        var unsent = producer.SendAsync(new("t", "k", "2"));
-        await Poll.UntilAsync("the record has expired", TimeSpan.FromMinutes(1), () =>
-        {
-            _time.AdvanceMs(100);
-            return unsent.IsCompleted;
-        });
-        var timeout = await Assert.ThrowsAsync<KafkaTimeoutException>(() => unsent);
+        var timeout = await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(producer.SendAsync(new("t", "k", "2")), TimeSpan.FromSeconds(10)));
 
         Assert.Matches(@"within delivery\.timeout\.ms: .* after [01] attempts\. The last error: .+\.$", timeout.Message);
     }
@@ -276,9 +261,8 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
     public async Task Record_of_a_producer_that_gets_no_id_says_why()
     {
         _cluster.On(ApiKey.InitProducerId, FakeReply.Change<InitProducerIdResponse>(static answer => answer.ErrorCode = ErrorCode.CoordinatorLoadInProgress));
-        await using var producer = Producer(static options => options with { DeliveryTimeoutMs = 120_000, RequestTimeoutMs = 100_000 });
-        // Only the pauses between the requests pass: a request that is slow in real time must not time out.
-        var timeout = await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(producer.SendAsync(new("t", "k", "1")), TimeSpan.FromSeconds(1)));
+        await using var producer = Producer();
+        var timeout = await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(producer.SendAsync(new("t", "k", "1"))));
 
         Assert.Contains("after 0 attempts. The last error: No producer id: ", timeout.Message, StringComparison.Ordinal);
         Assert.Equal(ErrorCode.CoordinatorLoadInProgress, Assert.IsType<KafkaException>(timeout.InnerException).Code);
@@ -292,8 +276,6 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
         await using var producer = Producer(static options => options with { MaxBlockMs = 5000 });
 
         var sent = producer.SendAsync(new(topic, partition < 0 ? null : partition, null, "k", "1"));
-        // The first attempt is over when the next one is waited for.
-        await _time.WaitForTimerAsync(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2));
         var timeout = await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(sent, TimeSpan.FromSeconds(10)));
 
         Assert.Equal(message, timeout.Message);
@@ -390,8 +372,7 @@ public sealed class ScriptedClusterTests : IAsyncLifetime
 
     private KafkaProducer<string, string> Producer(Func<ProducerOptions, ProducerOptions>? change = null)
     {
-        // The time of a test runs as fast as its attempts: a thread that is slow in real time must not meet a time-out that the test is not about.
-        var options = new ProducerOptions { BootstrapServers = _cluster.BootstrapServers, Dialer = _cluster.Dialer, Time = _time, LingerMs = 0, DeliveryTimeoutMs = int.MaxValue };
+        var options = new ProducerOptions { BootstrapServers = _cluster.BootstrapServers, Dialer = _cluster.Dialer, Time = _time, LingerMs = 0 };
         return new(change is null ? options : change(options));
     }
 }

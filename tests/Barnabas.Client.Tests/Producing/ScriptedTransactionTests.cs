@@ -11,6 +11,7 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Producing;
 
 /// <summary>A transactional producer against a scripted coordinator, on a manual clock.</summary>
+[Collection<OnManualClock>]
 public sealed class ScriptedTransactionTests : IAsyncLifetime
 {
     private static readonly Dictionary<TopicPartition, OffsetAndMetadata> Offsets = new() { [new("t", 0)] = new(7) };
@@ -267,7 +268,7 @@ public sealed class ScriptedTransactionTests : IAsyncLifetime
     [Fact]
     public async Task Transaction_works_with_one_broker_and_one_request_in_flight()
     {
-        await using var producer = new KafkaProducer<string, string>(Options(int.MaxValue) with { MaxInFlightRequestsPerConnection = 1 });
+        await using var producer = new KafkaProducer<string, string>(Options(60_000) with { MaxInFlightRequestsPerConnection = 1 });
 
         await _time.RunAsync(producer.InitTransactionsAsync());
         producer.BeginTransaction();
@@ -303,7 +304,7 @@ public sealed class ScriptedTransactionTests : IAsyncLifetime
         return producer;
     }
 
-    private async Task<KafkaProducer<string, string>> BeginAsync(int maxBlockMs = int.MaxValue)
+    private async Task<KafkaProducer<string, string>> BeginAsync(int maxBlockMs = 60_000)
     {
         var producer = Producer(maxBlockMs);
         await _time.RunAsync(producer.InitTransactionsAsync());
@@ -311,7 +312,7 @@ public sealed class ScriptedTransactionTests : IAsyncLifetime
         return producer;
     }
 
-    private KafkaProducer<string, string> Producer(int maxBlockMs = int.MaxValue) => new(Options(maxBlockMs));
+    private KafkaProducer<string, string> Producer(int maxBlockMs = 60_000) => new(Options(maxBlockMs));
 
     private ProducerOptions Options(int maxBlockMs) => new()
     {
@@ -321,6 +322,5 @@ public sealed class ScriptedTransactionTests : IAsyncLifetime
         TransactionalId = "id",
         LingerMs = 0,
         MaxBlockMs = maxBlockMs,
-        DeliveryTimeoutMs = int.MaxValue,
     };
 }

@@ -6,6 +6,7 @@ using Barnabas.Testing.Time;
 
 namespace Barnabas.Client.Tests.Producing;
 
+[Collection<OnManualClock>]
 public sealed class SendDeadlineTests
 {
     private readonly ManualTime _time = new();

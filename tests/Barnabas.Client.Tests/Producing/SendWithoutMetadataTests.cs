@@ -16,6 +16,7 @@ namespace Barnabas.Client.Tests.Producing;
 /// The clock stands still unless a test moves it, so a <c>Send</c> that waits for missing metadata does not return by itself.
 /// The tests that use up the loans of threads run alone, because all producers of the process share them.
 /// </summary>
+[Collection<OnManualClock>]
 public sealed class SendWithoutMetadataTests : IAsyncLifetime
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);

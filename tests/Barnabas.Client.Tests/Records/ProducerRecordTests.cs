@@ -7,6 +7,7 @@ using Barnabas.Testing.Time;
 
 namespace Barnabas.Client.Tests.Records;
 
+[Collection<OnManualClock>]
 public sealed class ProducerRecordTests
 {
     [Fact]

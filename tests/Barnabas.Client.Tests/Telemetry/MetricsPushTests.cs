@@ -10,6 +10,7 @@ using Barnabas.Testing.Time;
 
 namespace Barnabas.Client.Tests.Telemetry;
 
+[Collection<OnManualClock>]
 public sealed class MetricsPushTests : IAsyncDisposable
 {
     private const string Sent = "org.apache.kafka.producer.record.send.total";

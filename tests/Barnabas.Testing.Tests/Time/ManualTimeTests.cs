@@ -4,6 +4,8 @@ namespace Barnabas.Testing.Tests.Time;
 
 public sealed class ManualTimeTests
 {
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
     private readonly ManualTime _time = new();
 
     [Fact]
@@ -48,6 +50,82 @@ public sealed class ManualTimeTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Timeout_does_not_expire_during_work_beside_a_short_timer(bool isPoolNeverIdle)
+    {
+        using var ended = new ManualResetEventSlim();
+        if (isPoolNeverIdle)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(_ => ended.Wait(), null);
+        }
+
+        using var ticks = _time.CreateTimer(static _ => { }, null, Second, Second);
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task work = Task.Run(() =>
+        {
+            begun.SetResult();
+            Compute(TimeSpan.FromMilliseconds(20));
+        });
+        await begun.Task;
+
+        Exception? failure = await Record.ExceptionAsync(() => _time.RunAsync(work.WaitAsync(30 * Second, _time)));
+
+        ended.Set();
+        Assert.Null(failure);
+    }
+
+    [Fact]
+    public async Task Idle_waits_for_the_work_that_a_timer_has_started_and_leaves_the_clock_alone()
+    {
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task work = Task.Run(async () =>
+        {
+            await Task.Delay(Second, _time);
+            await Task.Yield();
+            begun.SetResult();
+            Compute(TimeSpan.FromMilliseconds(20));
+            _ = Task.Delay(Second, _time);
+        });
+        await _time.PassAsync(Second, Second);
+        await begun.Task;
+
+        await _time.IdleAsync();
+
+        Assert.True(_time.WaitForTimerAsync(Second, Second).IsCompleted);
+        Assert.Equal(Second, _time.Elapsed);
+        await work;
+    }
+
+    [Fact]
+    public async Task Thread_that_blocks_until_a_timer_fires_does_not_stop_the_clock()
+    {
+        await _time.RunAsync(Task.Run(() => Task.Delay(Second, _time).Wait()));
+
+        Assert.Equal(Second, _time.Elapsed);
+    }
+
+    [Fact]
+    [Slow]
+    public async Task Work_that_never_rests_delays_only_the_first_steps()
+    {
+        Task hour = Task.Delay(TimeSpan.FromHours(1), _time);
+        using var ticks = _time.CreateTimer(static _ => { }, null, 10 * Second, 10 * Second);
+        Task restless = Task.Run(async () =>
+        {
+            while (!hour.IsCompleted)
+            {
+                Thread.Sleep(10);
+                await Task.Yield();
+            }
+        });
+
+        await _time.RunAsync(restless, 10 * Second).WaitAsync(TimeSpan.FromMinutes(2));
+
+        Assert.True(hour.IsCompletedSuccessfully);
+    }
+
     [Fact]
     public async Task Long_wait_passes_when_it_is_asked_for()
     {
@@ -65,5 +143,14 @@ public sealed class ManualTimeTests
         _time.ShiftClock(TimeSpan.FromHours(-1));
         Assert.Equal(now - TimeSpan.FromHours(1), _time.GetUtcNow());
         Assert.Equal(before, _time.GetTimestamp());
+    }
+
+    private static void Compute(TimeSpan duration)
+    {
+        long began = TimeProvider.System.GetTimestamp();
+        while (TimeProvider.System.GetElapsedTime(began) < duration)
+        {
+            Thread.SpinWait(100);
+        }
     }
 }

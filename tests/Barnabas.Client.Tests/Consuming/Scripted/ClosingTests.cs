@@ -7,9 +7,6 @@ namespace Barnabas.Client.Tests.Consuming.Scripted;
 /// <summary>Closing from wherever an application does it.</summary>
 public sealed class ClosingTests : ScriptedConsumers
 {
-    /// <summary>Longer steps would hurry from one long poll to the next, past the time that a consumer has for leaving.</summary>
-    private static readonly TimeSpan OnlyBackoffs = TimeSpan.FromMilliseconds(200);
-
     private readonly LogLines _errors = new() { Lowest = LogLevel.Error };
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -21,7 +18,7 @@ public sealed class ClosingTests : ScriptedConsumers
         await PollUntilAsync(consumer, () => consumer.Assignment.Count == 1);
         var poll = consumer.PollAsync(Timeout.InfiniteTimeSpan, Cancellation).AsTask();
 
-        await Time.RunAsync(Task.WhenAll(consumer.DisposeAsync().AsTask(), consumer.DisposeAsync().AsTask()), OnlyBackoffs);
+        await Time.RunAsync(Task.WhenAll(consumer.DisposeAsync().AsTask(), consumer.DisposeAsync().AsTask()));
 
         await Assert.ThrowsAsync<ObjectDisposedException>(() => poll.WaitAsync(Bound, Cancellation));
         Assert.Null(Cluster.Group("g").MemberId);
@@ -34,13 +31,10 @@ public sealed class ClosingTests : ScriptedConsumers
     {
         var consumer = await StrandedAsync();
         TimeSpan start = Time.Elapsed;
-        Task disposing = consumer.DisposeAsync().AsTask();
 
-        // The clock stops long before the timeout of 30 s, however slowly the disposal's threads run.
-        await Time.RunAsync(Task.WhenAny(disposing, Task.Delay(TimeSpan.FromSeconds(20), Time, Cancellation)));
-        await disposing.WaitAsync(Bound, Cancellation);
+        await Time.RunAsync(consumer.DisposeAsync().AsTask());
 
-        Assert.True(Time.Elapsed - start >= TimeSpan.FromSeconds(5));
+        Assert.InRange((Time.Elapsed - start).TotalSeconds, 5, 20);
         Assert.Contains(_errors.Texts, static line => line.Contains("group g may read records again") && line.Contains("CloseAsync"));
     }
 
@@ -72,7 +66,7 @@ public sealed class ClosingTests : ScriptedConsumers
         Assert.False(closing.IsCompleted);
         goOn.SetResult();
 
-        await Time.RunAsync(closing, OnlyBackoffs);
+        await Time.RunAsync(closing);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => poll);
         Assert.Null(Cluster.Group("g").MemberId);
     }
@@ -82,11 +76,9 @@ public sealed class ClosingTests : ScriptedConsumers
     [InlineData(true)]
     public async Task Listener_may_close_the_consumer_that_calls_it(bool blocks)
     {
-        var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         KafkaConsumer<string?, string?> consumer = null!;
         consumer = Member(new Listener(async _ =>
         {
-            told.SetResult();
             if (blocks)
             {
                 consumer.Dispose();
@@ -97,12 +89,9 @@ public sealed class ClosingTests : ScriptedConsumers
             }
         }));
 
-        // A listener that blocks would block the caller too.
-        Task poll = Task.Run(async () => await consumer.PollAsync(LongPoll, Cancellation), Cancellation);
-        await Time.RunAsync(told.Task);
+        await FailAsync<ObjectDisposedException>(consumer);
 
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => Time.RunAsync(poll, OnlyBackoffs));
-        await Time.RunAsync(consumer.DisposeAsync().AsTask(), OnlyBackoffs);
+        await Time.RunAsync(consumer.DisposeAsync().AsTask());
         Assert.Null(Cluster.Group("g").MemberId);
     }
 
@@ -112,7 +101,7 @@ public sealed class ClosingTests : ScriptedConsumers
         Write(Partition, "a", "b");
         var consumer = Member(new RebalanceLog(), autoCommit: true);
 
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => Time.RunAsync(LoopAsync(), TimeSpan.FromMilliseconds(400)));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => Time.RunAsync(LoopAsync()));
 
         Assert.Null(Cluster.Group("g").MemberId);
 

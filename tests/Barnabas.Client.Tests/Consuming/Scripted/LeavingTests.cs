@@ -67,8 +67,7 @@ public sealed class LeavingTests : ScriptedConsumers
 
         await Time.RunAsync(consumer.CloseAsync(TimeSpan.FromHours(1)), TimeSpan.FromSeconds(10));
 
-        // Brokers are looked for meanwhile, and the time of a test runs as fast as that goes.
-        Assert.InRange((Time.Elapsed - before).TotalSeconds, 0, 600);
+        Assert.InRange((Time.Elapsed - before).TotalSeconds, 0, 60);
     }
 
     [Fact]

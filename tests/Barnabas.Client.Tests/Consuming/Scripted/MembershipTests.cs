@@ -24,8 +24,7 @@ public sealed class MembershipTests : ScriptedConsumers
         await ReadAsync(consumer, 1);
 
         await PassUntilAsync(() => Cluster.Group("g").MemberId is null);
-        // The time may run on a little before its request is there.
-        Assert.InRange(Time.Elapsed.TotalSeconds, 60, 600);
+        Assert.InRange(Time.Elapsed.TotalSeconds, 60, 90);
 
         // Nothing was committed: it is read again.
         Assert.Equal(["a"], await ReadAsync(consumer, 1));
@@ -53,7 +52,6 @@ public sealed class MembershipTests : ScriptedConsumers
             await Time.PassAsync(TimeSpan.FromSeconds(19), TimeSpan.FromSeconds(20));
         }
 
-        // If the clock ran on while the poll returns, the interval could expire after all.
         Assert.Empty(await poll.WaitAsync(Bound, TestContext.Current.CancellationToken));
 
         Assert.Equal(["assigned t-0"], log.Told);
@@ -80,12 +78,11 @@ public sealed class MembershipTests : ScriptedConsumers
     public async Task Automatic_commits_that_nobody_answers_do_not_pile_up()
     {
         Write(Partition, "a");
-        await using var consumer = Member(GroupProtocol.Classic, new(), static options => options with { EnableAutoCommit = true, AutoCommitIntervalMs = 3000 });
+        await using var consumer = Member(GroupProtocol.Classic, new(), static options => options with { EnableAutoCommit = true, AutoCommitIntervalMs = 1000 });
         TaskCompletionSource answered = new();
         Cluster.Next(ApiKey.OffsetCommit, FakeReply.When(answered.Task));
         await ReadAsync(consumer, 1);
-        Assert.Empty(await PollAsync(consumer, TimeSpan.FromSeconds(60), longestStep: TimeSpan.FromSeconds(4)));
-        await Cluster.AskedAsync(ApiKey.OffsetCommit);
+        Assert.Empty(await PollAsync(consumer, TimeSpan.FromSeconds(20)));
         Assert.Equal(1, Cluster.Count(ApiKey.OffsetCommit));
 
         TimeSpan before = Time.Elapsed;
@@ -93,7 +90,7 @@ public sealed class MembershipTests : ScriptedConsumers
         await PollUntilAsync(consumer, () => Cluster.Count(ApiKey.OffsetCommit) >= 4);
 
         // Three more, an interval between each and the next; of twenty that had waited they would come at once.
-        Assert.InRange((Time.Elapsed - before).TotalSeconds, 5, 600);
+        Assert.InRange((Time.Elapsed - before).TotalSeconds, 1.9, 4);
         Assert.Equal(1, Cluster.Group("g").Offsets[("t", 0)].Offset);
     }
 

@@ -47,7 +47,7 @@ public sealed class NetworkTests : ScriptedConsumers
     public async Task Fetch_that_nobody_answers_is_sent_again_after_request_timeout()
     {
         Write(Partition, "a");
-        await using var consumer = Reader(static options => options with { RequestTimeoutMs = 30_000 });
+        await using var consumer = Reader();
         await ReadAsync(consumer, 1);
         TaskCompletionSource lost = new();
         Cluster.Next(ApiKey.Fetch, _ =>
@@ -116,7 +116,7 @@ public sealed class NetworkTests : ScriptedConsumers
     {
         Cluster.AddTopic("u");
         var log = new RebalanceLog();
-        await using var consumer = Consumer("g", static options => options with { EnableAutoCommit = true, MaxPollIntervalMs = 300_000, SessionTimeoutMs = 45_000 });
+        await using var consumer = Consumer("g", static options => options with { EnableAutoCommit = true });
         consumer.Subscribe(["t"], log);
         Write(Partition, "a");
         await ReadAsync(consumer, 1);
@@ -208,8 +208,6 @@ public sealed class NetworkTests : ScriptedConsumers
         await StopAllAsync();
         await using var consumer = Consumer("g", static options => options with { DefaultApiTimeoutMs = 5000 });
         Task called = consumer.PartitionsForAsync("t", TestContext.Current.CancellationToken);
-        // Nothing else waits yet: the first attempt is over when the next one is waited for.
-        await Time.WaitForTimerAsync(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2));
 
         var late = await Assert.ThrowsAsync<KafkaTimeoutException>(() => Time.RunAsync(called, TimeSpan.FromSeconds(6)));
 
@@ -235,8 +233,7 @@ public sealed class NetworkTests : ScriptedConsumers
         {
             TimeSpan before = Time.Elapsed;
             await Assert.ThrowsAsync<KafkaTimeoutException>(() => Time.RunAsync(call(TestContext.Current.CancellationToken), TimeSpan.FromSeconds(6)));
-            // The time may run on before a thread notices that it is over; hours would be another time-out's.
-            Assert.InRange((Time.Elapsed - before).TotalSeconds, 5, 1800);
+            Assert.InRange((Time.Elapsed - before).TotalSeconds, 5, 6);
         }
 
         await Time.RunAsync(consumer.CloseAsync(TimeSpan.FromSeconds(1)));

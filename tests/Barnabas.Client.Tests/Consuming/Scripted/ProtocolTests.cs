@@ -97,29 +97,38 @@ public sealed class ProtocolTests : ScriptedConsumers
     [Fact]
     public async Task Second_consumer_with_the_same_instance_id_hears_of_it()
     {
-        // The member tries once a second, and complains after a minute. The held heartbeat then stops the clock until the poll has thrown.
-        for (int i = 0; i < 70; i++)
-        {
-            Cluster.Next(ApiKey.ConsumerGroupHeartbeat, Refuse(ErrorCode.UnreleasedInstanceId));
-        }
-
-        var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Cluster.Next(ApiKey.ConsumerGroupHeartbeat, FakeReply.When(released.Task));
+        Cluster.On(ApiKey.ConsumerGroupHeartbeat, Refuse(ErrorCode.UnreleasedInstanceId));
         await using var consumer = Member(GroupProtocol.Consumer, static options => options with { GroupInstanceId = "till-1" });
 
         Assert.Equal(ErrorCode.UnreleasedInstanceId, (await FailAsync<KafkaException>(consumer)).Code);
 
         Assert.InRange(Time.Elapsed.TotalSeconds, 60, 120);
-        released.SetResult();
+        Cluster.Reset(ApiKey.ConsumerGroupHeartbeat);
         Write(Partition, "a");
         Assert.Equal(["a"], await ReadAsync(consumer, 1));
+    }
+
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task Poll_sleeps_between_the_attempts_to_join(GroupProtocol protocol)
+    {
+        Cluster.On(ApiKey.ConsumerGroupHeartbeat, Refuse(ErrorCode.CoordinatorLoadInProgress));
+        Cluster.On(ApiKey.JoinGroup, FakeReply.Answer(new JoinGroupResponse { ErrorCode = ErrorCode.CoordinatorLoadInProgress }));
+        var time = new CountedTime(Time);
+        await using var consumer = Member(protocol, options => options with { Time = time });
+
+        Assert.Empty(await PollAsync(consumer, TimeSpan.FromSeconds(3)));
+
+        Assert.InRange(time.Readings, 1, 5000);
+        await Time.RunAsync(consumer.CloseAsync(TimeSpan.Zero));
     }
 
     [Fact]
     public async Task Settings_that_the_consumer_protocol_ignores_are_named_in_the_log()
     {
         using var logging = new LogLines();
-        await using var consumer = Member(GroupProtocol.Consumer, options => options with { HeartbeatIntervalMs = 1000, Logging = logging });
+        await using var consumer = Member(GroupProtocol.Consumer, options => options with { HeartbeatIntervalMs = 1000, SessionTimeoutMs = 10_000, Logging = logging });
 
         await PollUntilAsync(consumer, () => consumer.Assignment.Count == 1);
 
@@ -137,5 +146,23 @@ public sealed class ProtocolTests : ScriptedConsumers
         });
         consumer.Subscribe(["t"], listener);
         return consumer;
+    }
+
+    private sealed class CountedTime(TimeProvider time) : TimeProvider
+    {
+        private int _readings;
+
+        public int Readings => _readings;
+
+        public override long TimestampFrequency => time.TimestampFrequency;
+
+        public override long GetTimestamp()
+        {
+            Interlocked.Increment(ref _readings);
+            return time.GetTimestamp();
+        }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            time.CreateTimer(callback, state, dueTime, period);
     }
 }

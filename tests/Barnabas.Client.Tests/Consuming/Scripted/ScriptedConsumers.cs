@@ -8,11 +8,9 @@ using Barnabas.Testing.Time;
 namespace Barnabas.Client.Tests.Consuming.Scripted;
 
 /// <summary>Consumers against two brokers that do what the test says, in the test's time.</summary>
+[Collection<OnManualClock>]
 public abstract class ScriptedConsumers : IAsyncLifetime
 {
-    /// <summary>For what no test of a time-out is about: in time that a test moves, a thread that is slow in real time must not meet one.</summary>
-    private const int Hours = 4 * 3600 * 1000;
-
     protected ScriptedConsumers()
     {
         Cluster = new(Time, brokers: 2);
@@ -68,10 +66,6 @@ public abstract class ScriptedConsumers : IAsyncLifetime
         GroupId = group,
         AutoOffsetReset = AutoOffsetReset.Earliest,
         EnableAutoCommit = false,
-        RequestTimeoutMs = Hours,
-        DefaultApiTimeoutMs = 2 * Hours,
-        MaxPollIntervalMs = 2 * Hours,
-        SessionTimeoutMs = Hours,
     };
 
     protected KafkaConsumer<string?, string?> Consumer(string? group = null, Func<ConsumerOptions, ConsumerOptions>? change = null) =>

@@ -151,15 +151,13 @@ public sealed class SeenRecordsTests : ScriptedConsumers
     {
         const int Records = 20;
         Write(Partition, [.. Enumerable.Range(0, Records).Select(static i => $"{i}")]);
-        // Long, because the clock also goes on by itself while the consumer starts: next to an hour that is nothing.
-        const int Hour = 3600_000;
         var log = new RebalanceLog();
-        await using var consumer = Consumer("g", static options => options with { EnableAutoCommit = true, MaxPollIntervalMs = Hour, SessionTimeoutMs = 24 * Hour, RequestTimeoutMs = 24 * Hour });
+        await using var consumer = Consumer("g", static options => options with { EnableAutoCommit = true, MaxPollIntervalMs = 6000 });
         consumer.Subscribe(["t"], log);
 
         await Time.RunAsync(LoopAsync(consumer, record =>
         {
-            Time.Advance(TimeSpan.FromMinutes(5));
+            Time.AdvanceMs(500);
             return record.Offset < Records - 1;
         }));
 

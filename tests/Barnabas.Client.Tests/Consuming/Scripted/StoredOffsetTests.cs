@@ -20,7 +20,7 @@ public sealed class StoredOffsetTests : ScriptedConsumers
     public async Task Periodic_commit_covers_what_is_stored_and_makes_up_for_one_that_has_failed()
     {
         Write(Partition, "a", "b", "c");
-        await using var consumer = Storing(static options => options with { AutoCommitIntervalMs = Hour });
+        await using var consumer = Storing(static options => options with { AutoCommitIntervalMs = 100 });
         consumer.Assign([T0]);
         var records = await PollAsync(consumer, LongPoll);
         Cluster.Next(ApiKey.OffsetCommit, FakeReply.Answer(new OffsetCommitResponse
@@ -30,9 +30,6 @@ public sealed class StoredOffsetTests : ScriptedConsumers
 
         Assert.True(consumer.StoreOffset(records[0]));
 
-        Time.AdvanceMs(Hour);
-        await PollUntilAsync(consumer, () => Cluster.Count(ApiKey.OffsetCommit) > 0);
-        Time.AdvanceMs(Hour);
         await PollUntilAsync(consumer, () => Committed is not null);
         Assert.Equal(1, Committed);
         Assert.True(Cluster.Count(ApiKey.OffsetCommit) >= 2);
@@ -118,13 +115,12 @@ public sealed class StoredOffsetTests : ScriptedConsumers
     {
         Write(Partition, "a", "b");
         var log = new RebalanceLog();
-        await using var consumer = Storing(options => options with { GroupProtocol = protocol, MaxPollIntervalMs = Hour });
+        await using var consumer = Storing(options => options with { GroupProtocol = protocol, MaxPollIntervalMs = 20_000 });
         consumer.Subscribe(["t"], log);
         var records = await PollAsync(consumer, LongPoll);
         Assert.True(consumer.StoreOffset(records[0]));
 
-        Time.AdvanceMs(Hour + 1);
-        await PassUntilAsync(() => !consumer.IsMember);
+        await Time.RunAsync(Task.Delay(TimeSpan.FromSeconds(21), Time, TestContext.Current.CancellationToken), TimeSpan.FromSeconds(21));
 
         Assert.Equal(["a", "b"], await ReadAsync(consumer, 2));
         Assert.Equal(["assigned t-0", "lost t-0", "assigned t-0"], log.Told);

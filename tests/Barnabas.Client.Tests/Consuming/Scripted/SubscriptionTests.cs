@@ -12,9 +12,6 @@ namespace Barnabas.Client.Tests.Consuming.Scripted;
 /// <summary>What a consumer reads, and asks the cluster about, when the topics that it wants change.</summary>
 public sealed class SubscriptionTests : ScriptedConsumers
 {
-    /// <summary>Longer than a step of the test's clock. With a shorter age, the clock never stops, and a poll ends before a slow thread has fetched.</summary>
-    private const int ShortMetadataAgeMs = 5000;
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -69,7 +66,7 @@ public sealed class SubscriptionTests : ScriptedConsumers
         Cluster.AddTopic("u");
         Write(Partition, "a");
         Write(Cluster.Partition("u", 0), "x");
-        await using var consumer = Consumer("g", static options => options with { AllowAutoCreateTopics = true, MetadataMaxAgeMs = ShortMetadataAgeMs });
+        await using var consumer = Consumer("g", static options => options with { AllowAutoCreateTopics = true, MetadataMaxAgeMs = 1000 });
         await UseAsync(consumer, use);
         if (use == "subscribed")
         {
@@ -97,7 +94,7 @@ public sealed class SubscriptionTests : ScriptedConsumers
         Write(Cluster.Partition("u", 0), "x");
         byte[] theirs = ConsumerProtocolCodec.Encode(new ConsumerProtocolSubscription { Topics = ["theirs"] });
         Cluster.On(ApiKey.JoinGroup, FakeReply.Change<JoinGroupResponse>(join => join.Members.Add(new() { MemberId = "other", Metadata = theirs })));
-        await using var consumer = Consumer("g", static options => options with { MetadataMaxAgeMs = ShortMetadataAgeMs });
+        await using var consumer = Consumer("g", static options => options with { MetadataMaxAgeMs = 1000 });
         consumer.Subscribe(["t"]);
         await PollUntilAsync(consumer, () => consumer.Assignment.Count > 0);
 
