@@ -60,4 +60,6 @@ public sealed record KafkaClusterOptions
 
     /// <summary>Replaces the store that the configuration names.</summary>
     internal Storage.Tiering.Stores.IObjectStore? ObjectStore { get; init; }
+
+    internal Threading.Threads Threads { get; init; } = Threading.Threads.System;
 }

@@ -123,6 +123,7 @@ public sealed class KafkaNode
             Configuration = BrokerConfiguration.Parse(NodeProperties.Of(Id, _options, _port, DataDirectory, Security)),
             Logging = _options.LogsBrokerDetails ? _options.Logging : new BriefBrokerLogging(_options.Logging),
             Time = _time,
+            Threads = _options.Threads,
             Disk = Disk,
             HostMemory = _memory,
             ObjectStore = _options.ObjectStore,

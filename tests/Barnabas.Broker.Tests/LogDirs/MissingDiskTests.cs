@@ -117,7 +117,7 @@ public sealed class MissingDiskTests : TwoDisksBench
     [InlineData("/b,/a")]
     public async Task Log_whose_move_was_not_reported_wins_over_a_copy_where_the_metadata_expects_it(string directories)
     {
-        Copy("/a/orders-0", "/copy");
+        await CopyAsync("/a/orders-0", "/copy");
         Site.Network.CutOff($"broker-{Starts}");
         await MoveAsync();
         await Node.KillAsync();
@@ -133,7 +133,7 @@ public sealed class MissingDiskTests : TwoDisksBench
     [Fact]
     public async Task Only_replica_stays_offline_if_the_log_that_the_metadata_names_is_behind_the_other()
     {
-        Copy("/a/orders-0", "/copy");
+        await CopyAsync("/a/orders-0", "/copy");
         await ProduceAsync();
         await Node.StopAsync();
         Disk.MoveDirectory("/a/orders-0", "/b/orders-0");

@@ -65,11 +65,10 @@ public sealed class OutdatedLogTests : TwoDisksBench
     public async Task Log_whose_move_was_not_reported_leads_without_its_source_disk_unless_another_log_has_led_since(bool hasOtherLed)
     {
         await MoveAndReportAsync();
-        Copy("/b/orders-0", "/original");
+        await CopyAsync("/b/orders-0", "/original");
         Guid source = Site.PartitionOf(Topic).DirectoryOf(1);
         Site.Network.CutOff($"broker-{Starts}");
         await MoveAsync("/b", "/a");
-        await QuorumSite.UntilAsync(() => HasMoveNote("/a/orders-0"));
         await Node.KillAsync();
         if (hasOtherLed)
         {
@@ -94,7 +93,7 @@ public sealed class OutdatedLogTests : TwoDisksBench
         else
         {
             Assert.Equal(1, await ProduceAsync());
-            await QuorumSite.UntilAsync(() => !HasMoveNote("/a/orders-0"));
+            await QuorumSite.UntilAsync(() => !Disk.Files("/a/orders-0").Any(static name => name.Contains(".moved", StringComparison.Ordinal)));
         }
     }
 
@@ -123,7 +122,7 @@ public sealed class OutdatedLogTests : TwoDisksBench
             Disk.DeleteDirectory("/a/orders-0");
         }
 
-        Copy("/b/orders-0", "/a/orders-0");
+        await CopyAsync("/b/orders-0", "/a/orders-0");
         FailSecondDisk();
 
         await StartAsync();
@@ -269,7 +268,7 @@ public sealed class OutdatedLogTests : TwoDisksBench
     private async Task LeaveOutdatedLogAsync()
     {
         await Node.StopAsync();
-        Copy("/a/orders-0", "/copy");
+        await CopyAsync("/a/orders-0", "/copy");
         byte[] listing = Disk.ReadFile(Checkpoint);
         await StartAsync();
         await MoveAndReportAsync();

@@ -31,7 +31,7 @@ public sealed class RemovedReplicaTests : TwoDisksBench
         }
         else if (metadata == "copied")
         {
-            Copy(MetadataLog, $"{MetadataLog}.{Guid.Empty:N}-stray");
+            await CopyAsync(MetadataLog, $"{MetadataLog}.{Guid.Empty:N}-stray");
         }
 
         await StartAsync();

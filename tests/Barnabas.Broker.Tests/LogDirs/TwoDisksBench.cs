@@ -18,6 +18,8 @@ public abstract class TwoDisksBench : IAsyncLifetime
     /// <summary>Only for the controller. A broker would also give up on forwarded requests after that time.</summary>
     private static readonly string[] ShortSessions = ["broker.session.timeout.ms=1500", Heartbeats];
 
+    private readonly CountingThreads _threads = new();
+
     private protected TwoDisksBench() => Failing = new(Disk);
 
     private protected MemoryDisk Disk { get; } = new(TimeProvider.System);
@@ -57,18 +59,19 @@ public abstract class TwoDisksBench : IAsyncLifetime
     private protected IEnumerable<string> StraysIn(string directory) =>
         Disk.Directories(directory).Where(static name => name.EndsWith("-stray", StringComparison.Ordinal));
 
-    private protected void Copy(string from, string to)
+    private protected Task CopyAsync(string from, string to) => _threads.IdleAsync(() =>
     {
         Disk.EnsureDirectory(to);
-        foreach ((string name, byte[] bytes) in LiveFiles.Read(Disk, from))
+        foreach (string name in Disk.Files(from))
         {
-            Disk.ReplaceFile($"{to}/{name}", bytes);
+            Disk.ReplaceFile($"{to}/{name}", Disk.ReadFile($"{from}/{name}"));
         }
-    }
+    });
 
     /// <summary>Each start is on another host, so that no request of the last one arrives late.</summary>
     private protected async Task StartAsync(string directories = "/a,/b") =>
-        Node = await Site.StartBrokerAsync(1, $"broker-{++Starts}", options => options with { Disk = Failing }, [$"log.dirs={directories}", "metadata.log.dir=/a", Heartbeats]);
+        Node = await Site.StartBrokerAsync(
+            1, $"broker-{++Starts}", options => options with { Disk = Failing, Threads = _threads }, [$"log.dirs={directories}", "metadata.log.dir=/a", Heartbeats]);
 
     private protected async Task RestartWithDiskAsync(string directories = "/a,/b")
     {
@@ -88,17 +91,16 @@ public abstract class TwoDisksBench : IAsyncLifetime
         var request = new AlterReplicaLogDirsRequest { Dirs = [new() { Path = Path.GetFullPath(to), Topics = [new() { Name = Topic, Partitions = [0] }] }] };
         Assert.Equal(ErrorCode.None, (await ZooKeeperSite.CallAsync(Node, request, 2)).Results[0].Partitions[0].ErrorCode);
         await QuorumSite.UntilAsync(() => Disk.DirectoryExists($"{to}/orders-0"));
+        await _threads.IdleAsync();
     }
 
-    /// <summary>Returns when the broker has forgotten the move. It deletes the file in the source directory first, and then the log's note.</summary>
+    /// <summary>Returns when the broker has forgotten the move.</summary>
     private protected async Task MoveAndReportAsync()
     {
         await MoveAsync();
         await QuorumSite.UntilAsync(() => !Disk.Files("/a").Any(static name => name.EndsWith("-moved", StringComparison.Ordinal)));
-        await QuorumSite.UntilAsync(() => !HasMoveNote("/b/orders-0"));
+        await _threads.IdleAsync();
     }
-
-    private protected bool HasMoveNote(string log) => Disk.Files(log).Any(static name => name.Contains(".moved", StringComparison.Ordinal));
 
     private protected Task<long> ProduceAsync(string topic = Topic) => ZooKeeperSite.ProduceAsync(Node, topic);
 

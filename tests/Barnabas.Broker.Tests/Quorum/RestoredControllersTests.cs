@@ -14,11 +14,13 @@ public sealed class RestoredControllersTests
 {
     private static readonly string[] FrequentRetention = ["log.retention.check.interval.ms=20", "log.initial.task.delay.ms=0"];
 
+    private readonly CountingThreads _threads = new();
+
     [Fact]
     [Slow]
     public async Task Node_with_the_newest_snapshot_joins_the_two_older_ones()
     {
-        await using KafkaCluster cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 3, InMemoryDisk = true });
+        await using KafkaCluster cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 3, InMemoryDisk = true, Threads = _threads });
         await cluster.CreateTopicAsync("orders");
         await using (KafkaProducer<string, string> producer = cluster.CreateProducer<string, string>())
         {
@@ -27,7 +29,7 @@ public sealed class RestoredControllersTests
 
         KafkaNode[] older = [cluster.Node(1), cluster.Node(2)];
         KafkaNode newest = cluster.Node(3);
-        Action[] restores = [.. older.Select(static node => Snapshot(node.Disk, node.DataDirectory))];
+        Action[] restores = await Task.WhenAll(older.Select(node => SnapshotAsync(node.Disk, node.DataDirectory)));
         await cluster.CreateTopicAsync("reports");
         await QuorumSite.UntilAsync(() => newest.Broker.Image.Topics.Find("reports") is not null);
         await cluster.KillAsync();
@@ -50,7 +52,7 @@ public sealed class RestoredControllersTests
     {
         var controllerDisk = new MemoryDisk(TimeProvider.System);
         var disk = new MemoryDisk(TimeProvider.System);
-        await using QuorumSite site = await QuorumSite.StartAsync(options => options with { Disk = controllerDisk });
+        await using QuorumSite site = await QuorumSite.StartAsync(options => options with { Disk = controllerDisk, Threads = _threads });
         KafkaBroker broker = await StartBrokerAsync();
         await using (var admin = ZooKeeperSite.AdminOf(broker))
         {
@@ -58,7 +60,7 @@ public sealed class RestoredControllersTests
         }
 
         await SetRetentionAsync(broker, 1);
-        Action restore = Snapshot(controllerDisk, QuorumSite.MetadataDirectory);
+        Action restore = await SnapshotAsync(controllerDisk, QuorumSite.MetadataDirectory);
         await SetRetentionAsync(broker, -1);
         await QuorumSite.UntilWrittenAsync(broker, "orders");
         await (isBrokerRunning ? Task.CompletedTask : broker.KillAsync());
@@ -95,10 +97,10 @@ public sealed class RestoredControllersTests
     {
         var controllerDisk = new MemoryDisk(TimeProvider.System);
         var disk = new MemoryDisk(TimeProvider.System);
-        await using QuorumSite site = await QuorumSite.StartAsync(options => options with { Disk = controllerDisk });
+        await using QuorumSite site = await QuorumSite.StartAsync(options => options with { Disk = controllerDisk, Threads = _threads });
         KafkaBroker broker = await site.StartBrokerAsync(1, null, options => options with { Disk = disk });
         await QuorumSite.CreateTopicAsync(broker, "orders", 1);
-        Action restore = Snapshot(controllerDisk, QuorumSite.MetadataDirectory);
+        Action restore = await SnapshotAsync(controllerDisk, QuorumSite.MetadataDirectory);
         Assert.Equal(0, await SendFromNewProducerAsync(broker));
         await broker.KillAsync();
         await site.Controller.KillAsync();
@@ -135,9 +137,16 @@ public sealed class RestoredControllersTests
         select Path.Combine(directory, name);
 
     /// <summary>Returns the action that puts a directory back as it is now.</summary>
+    private async Task<Action> SnapshotAsync(IDisk disk, string directory)
+    {
+        Action restore = null!;
+        await _threads.IdleAsync(() => restore = Snapshot(disk, directory));
+        return restore;
+    }
+
     private static Action Snapshot(IDisk disk, string directory)
     {
-        Dictionary<string, byte[]> files = LiveFiles.Read(disk, directory);
+        var files = disk.Files(directory).ToDictionary(static name => name, name => disk.ReadFile(Path.Combine(directory, name)));
         Action[] children = [.. disk.Directories(directory).Select(name => Snapshot(disk, Path.Combine(directory, name)))];
         return () =>
         {
