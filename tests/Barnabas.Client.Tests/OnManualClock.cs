@@ -1,5 +1,5 @@
 namespace Barnabas.Client.Tests;
 
-/// <summary>Tests whose clock moves when the client is at rest. They run one at a time, because only then is the owner of all queued work known.</summary>
+/// <summary>Tests that run one at a time, so that their clocks can set <see cref="Testing.Time.ManualTime.RunsAlone"/>.</summary>
 [CollectionDefinition(DisableParallelization = true)]
 public sealed class OnManualClock;

@@ -16,20 +16,28 @@ internal sealed class IdleWatch
     /// <summary>A watcher on the thread pool would keep the pool busy itself.</summary>
     private static readonly Action<Action> Watchers = Threads.System.Pool("idle watch", static () => int.MaxValue);
 
+    private static readonly UnknownWork OfOneTest = new(budgetMs: 4000, refill: 1, static () => Volatile.Read(ref _threadsOfAllClocks));
+    private static readonly UnknownWork OfAnyTest = new(budgetMs: 1000, refill: 0.05, static () => Volatile.Read(ref _threadsOfAllClocks));
+
     private static int _threadsOfAllClocks;
 
-    private readonly UnknownWork _unknown = new(static () => Volatile.Read(ref _threadsOfAllClocks));
     private readonly Lock _gate = new();
 
-    // Guarded by the lock. The value is true for a thread that has asked for the rest, and so may be blocked until then.
+    // Guarded by the lock. The value is true for a thread that has called IdleAsync, and may block on its result.
     private readonly Dictionary<Thread, bool> _threads = [];
     private long _switches;
 
-    /// <summary>Halved whenever it runs out, so that work that never rests delays a test by at most twice this time.</summary>
-    private TimeSpan _patience = TimeSpan.FromSeconds(2);
+    /// <summary>How many waits have ended without a rest.</summary>
+    private int _overruns;
 
     /// <summary>How many waits a blocked thread has outlasted. Each one shortens the later waits for such threads.</summary>
     private int _blocks;
+
+    /// <inheritdoc cref="ManualTime.RunsAlone"/>
+    public bool IsAlone { get; set; }
+
+    /// <summary>Halved whenever it runs out, so that work that never rests delays a test by at most twice the first value.</summary>
+    private TimeSpan Patience => TimeSpan.FromSeconds((IsAlone ? 10 : 2) * Math.Pow(0.5, _overruns));
 
     private long Switches => Volatile.Read(ref _switches);
 
@@ -59,28 +67,18 @@ internal sealed class IdleWatch
         Watchers(Watch);
         return idle.Task;
 
-        bool IsLate() => TimeProvider.System.GetElapsedTime(began) >= _patience;
+        bool IsLate() => TimeProvider.System.GetElapsedTime(began) >= Patience;
 
         bool IsOver() => until is { IsCompleted: true } || IsLate();
 
         void Watch()
         {
-            long seen;
-            do
+            long seen = Switches;
+            while (!IsOver() && !IsAtRest(seen, IsOver))
             {
                 SpinWait.SpinUntil(() => IsOver() || !IsWorking());
                 seen = Switches;
-                bool HasNews() => IsOver() || Switches != seen || IsWorking();
-
-                // A thread looks blocked until it gets a processor, even if its wait has ended.
-                if (!SpinWait.SpinUntil(() => HasNews() || !HasThreadBesideCallers(), LongestBlockMs / (_blocks + 1)))
-                {
-                    _blocks++;
-                }
-
-                _unknown.Wait(HasNews);
             }
-            while (!IsOver() && (Switches != seen || IsWorking()));
 
             // If the pool never empties, the work that is queued now still starts before this item.
             Threads.System.Post(() => Confirm(seen));
@@ -96,7 +94,7 @@ internal sealed class IdleWatch
 
             if (IsLate())
             {
-                _patience /= 2;
+                _overruns++;
             }
 
             idle.SetResult();
@@ -111,6 +109,22 @@ internal sealed class IdleWatch
             change.PreviousValue?.Leave();
             change.CurrentValue?.Enter();
         }
+    }
+
+    /// <summary>Waits for blocked threads and for unknown work. Returns false as soon as this clock has work, or has had any since that switch.</summary>
+    private bool IsAtRest(long seen, Func<bool> isOver)
+    {
+        bool hasNews = false;
+        bool HasNews() => hasNews = hasNews || isOver() || Switches != seen || IsWorking();
+
+        // A thread looks blocked until it gets a processor, even if its wait has ended.
+        if (!SpinWait.SpinUntil(() => HasNews() || !HasThreadBesideCallers(), LongestBlockMs / (_blocks + 1)))
+        {
+            _blocks++;
+        }
+
+        (IsAlone ? OfOneTest : OfAnyTest).Wait(HasNews);
+        return !HasNews();
     }
 
     private void Enter()

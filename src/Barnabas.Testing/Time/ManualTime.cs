@@ -32,6 +32,16 @@ public sealed class ManualTime : TimeProvider
         _work.Adopt();
     }
 
+    /// <summary>
+    /// Set it if no other test runs in the process at the same time. All work in the thread pool then counts as this clock's, and <see cref="IdleAsync"/> is
+    /// more patient. Otherwise the clock can miss queued work, because it waits only briefly for work that may be another test's.
+    /// </summary>
+    public bool RunsAlone
+    {
+        get => _work.IsAlone;
+        init => _work.IsAlone = value;
+    }
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     /// <summary>The time that has passed since the start. Changes of the wall clock do not affect it.</summary>

@@ -4,22 +4,19 @@ namespace Barnabas.Testing.Time;
 /// Waits for the work in the thread pool that no clock owns: queued items, and threads between two items. If one test runs at a time, that work is the test's
 /// own, and soon ends. Other tests may keep the pool busy forever, so the waits for their work have one budget for the whole process. Thread-safe.
 /// </summary>
+/// <param name="budgetMs">The whole budget. One wait takes at most half of what is left.</param>
+/// <param name="refill">The budget grows back by this share of the real time.</param>
 /// <param name="ownedThreads">Returns how many threads of the pool belong to a clock.</param>
-internal sealed class UnknownWork(Func<int> ownedThreads)
+internal sealed class UnknownWork(double budgetMs, double refill, Func<int> ownedThreads)
 {
-    private const double BudgetMs = 1000;
-
-    /// <summary>The budget grows back by this share of the real time.</summary>
-    private const double Refill = 0.05;
-
-    private static readonly Lock Gate = new();
+    private readonly Lock _gate = new();
 
     // Guarded by the lock.
-    private static double _leftMs = BudgetMs;
-    private static long _refilledAt = TimeProvider.System.GetTimestamp();
+    private double _spentMs;
+    private long _refilledAt = TimeProvider.System.GetTimestamp();
 
-    /// <summary>The number of busy threads that have outlasted a wait. Later waits ignore that many.</summary>
-    private int _strangers;
+    /// <summary>The number of busy threads that have outlasted a wait, such as a test runner's own. Later waits ignore that many.</summary>
+    private volatile int _strangers;
 
     /// <summary>Blocks until the pool has no unknown work, half of the remaining budget is used, or <paramref name="isOver"/> returns true.</summary>
     public void Wait(Func<bool> isOver)
@@ -29,7 +26,7 @@ internal sealed class UnknownWork(Func<int> ownedThreads)
         bool hasEnded = SpinWait.SpinUntil(() => isOver() || IsQuiet(), (int)(Spend(0) / 2));
         if (!hasEnded)
         {
-            _strangers = Math.Max(BusyThreads(), 0);
+            _strangers = BusyThreads();
         }
 
         // A wait during which nothing ran was only a wait for a processor, and costs nothing.
@@ -40,14 +37,15 @@ internal sealed class UnknownWork(Func<int> ownedThreads)
     }
 
     /// <summary>Returns what is left of the budget.</summary>
-    private static double Spend(double ms)
+    private double Spend(double ms)
     {
-        lock (Gate)
+        lock (_gate)
         {
             long now = TimeProvider.System.GetTimestamp();
-            double refill = TimeProvider.System.GetElapsedTime(_refilledAt, now).TotalMilliseconds * Refill;
+            double refillMs = TimeProvider.System.GetElapsedTime(_refilledAt, now).TotalMilliseconds * refill;
             _refilledAt = now;
-            return _leftMs = Math.Max(Math.Min(_leftMs + refill, BudgetMs) - ms, 0);
+            _spentMs = Math.Clamp(_spentMs + ms - refillMs, 0, budgetMs);
+            return budgetMs - _spentMs;
         }
     }
 
@@ -55,7 +53,7 @@ internal sealed class UnknownWork(Func<int> ownedThreads)
     {
         // Work moves from the queue to a thread and back, so the queue is read before and after the threads.
         bool wasEmpty = ThreadPool.PendingWorkItemCount == 0;
-        int busy = Math.Max(BusyThreads(), 0);
+        int busy = BusyThreads();
         _strangers = Math.Min(_strangers, busy);
         return wasEmpty && busy == _strangers && ThreadPool.PendingWorkItemCount == 0;
     }
@@ -65,6 +63,6 @@ internal sealed class UnknownWork(Func<int> ownedThreads)
         int owned = ownedThreads();
         ThreadPool.GetMaxThreads(out int limit, out _);
         ThreadPool.GetAvailableThreads(out int available, out _);
-        return limit - available - Math.Min(owned, ownedThreads());
+        return Math.Max(limit - available - Math.Min(owned, ownedThreads()), 0);
     }
 }

@@ -21,7 +21,7 @@ public sealed class AdminCallTests : IAsyncDisposable
     private static readonly TopicPartition A0 = new("a", 0);
     private static readonly TopicPartition A1 = new("a", 1);
 
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
     private readonly FakeCluster _cluster;
     private readonly AdminClient _admin;
 

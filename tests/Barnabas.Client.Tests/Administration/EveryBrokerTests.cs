@@ -12,7 +12,7 @@ public sealed class EveryBrokerTests
     [Fact]
     public async Task Groups_of_a_broker_that_leaves_during_the_call_are_listed_by_the_broker_that_takes_them_over()
     {
-        ManualTime time = new();
+        ManualTime time = new() { RunsAlone = true };
         await using FakeCluster cluster = new(time, brokers: 2);
         await using var admin = new AdminClient(
             new AdminOptions { BootstrapServers = cluster.BootstrapServers, Time = time, Dialer = cluster.Dialer, DefaultApiTimeoutMs = 600_000 });

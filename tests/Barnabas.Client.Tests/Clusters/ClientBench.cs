@@ -16,7 +16,7 @@ internal sealed class ClientBench : IAsyncDisposable
         Options = new TestOptions { BootstrapServers = Cluster.BootstrapServers, ClientId = "test", Time = Time, Dialer = Cluster.Dialer };
     }
 
-    public ManualTime Time { get; } = new();
+    public ManualTime Time { get; } = new() { RunsAlone = true };
 
     public FakeCluster Cluster { get; }
 

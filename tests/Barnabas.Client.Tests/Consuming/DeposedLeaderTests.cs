@@ -13,7 +13,7 @@ public sealed class DeposedLeaderTests
     [Fact]
     public async Task Consumer_leaves_a_leader_that_answers_without_error_but_that_the_others_have_fenced()
     {
-        ManualTime time = new();
+        ManualTime time = new() { RunsAlone = true };
         await using FakeCluster fake = new(time, brokers: 2);
         fake.AddTopic("orders").Partitions[0].MoveTo(2);
         await using (KafkaProducer<string, string> producer = new(new() { BootstrapServers = fake.BootstrapServers, Dialer = fake.Dialer, Time = time }))

@@ -13,7 +13,7 @@ public sealed class AdaptiveBatchingTests : IAsyncLifetime
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
 
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
     private readonly FakeCluster _cluster;
 
     public AdaptiveBatchingTests()

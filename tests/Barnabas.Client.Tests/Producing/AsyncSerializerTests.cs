@@ -13,7 +13,7 @@ namespace Barnabas.Client.Tests.Producing;
 [Collection<OnManualClock>]
 public sealed class AsyncSerializerTests : IAsyncLifetime
 {
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
     private readonly FakeCluster _cluster;
 
     public AsyncSerializerTests()

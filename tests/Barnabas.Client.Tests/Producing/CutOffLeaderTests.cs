@@ -14,7 +14,7 @@ public sealed class CutOffLeaderTests
     [Fact]
     public async Task Producer_asks_another_broker_who_leads_when_replicas_do_not_acknowledge()
     {
-        ManualTime time = new();
+        ManualTime time = new() { RunsAlone = true };
         await using FakeCluster fake = new(time, brokers: 3);
         fake.AddTopic("orders").Partitions[0].MoveTo(2);
         await using KafkaProducer<string, string> producer = new(new() { BootstrapServers = fake.BootstrapServers, Dialer = fake.Dialer, Time = time });

@@ -18,7 +18,7 @@ public sealed class FrozenLeaderTests
     [Fact]
     public async Task Records_go_to_the_next_leader_long_before_the_request_times_out()
     {
-        ManualTime time = new();
+        ManualTime time = new() { RunsAlone = true };
         await using FakeCluster fake = new(time, brokers: 3);
         fake.AddTopic("orders").Partitions[0].MoveTo(2);
         await using KafkaProducer<string, string> producer = new(new() { BootstrapServers = fake.BootstrapServers, Dialer = fake.Dialer, Time = time });

@@ -17,7 +17,7 @@ public sealed class FullBufferTests : IAsyncLifetime
     private const int BufferMemory = 40_000;
     private static readonly string Kilobyte = new('x', 1000);
 
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
     private readonly FakeCluster _cluster;
 
     public FullBufferTests()

@@ -12,7 +12,7 @@ namespace Barnabas.Client.Tests.Producing;
 [Collection<OnManualClock>]
 public sealed class InterruptedTransactionTests : IAsyncLifetime
 {
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
     private readonly FakeCluster _cluster;
     private readonly KafkaProducer<string, string> _producer;
     private readonly List<bool> _committed = [];

@@ -21,7 +21,7 @@ public sealed class ProducerTelemetryTests : IAsyncLifetime
 
     /// <summary>The id of the client and the name of its topic. Listeners also hear the producers of other tests.</summary>
     private readonly string _name = $"{Guid.NewGuid()}";
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
     private readonly FakeCluster _cluster;
     private readonly MeterReadings _conventions = new(static instrument => instrument.Name is Sent or Duration);
     private readonly MeterReadings _own;

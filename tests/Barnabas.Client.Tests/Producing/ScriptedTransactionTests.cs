@@ -16,7 +16,7 @@ public sealed class ScriptedTransactionTests : IAsyncLifetime
 {
     private static readonly Dictionary<TopicPartition, OffsetAndMetadata> Offsets = new() { [new("t", 0)] = new(7) };
 
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
     private readonly FakeCluster _cluster;
 
     public ScriptedTransactionTests()

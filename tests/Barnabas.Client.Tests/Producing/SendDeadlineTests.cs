@@ -9,7 +9,7 @@ namespace Barnabas.Client.Tests.Producing;
 [Collection<OnManualClock>]
 public sealed class SendDeadlineTests
 {
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
 
     [Theory]
     [InlineData("MessageTimeoutMs", "2000", "delivery.timeout.ms, which is 2000")]

@@ -22,7 +22,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan MaxBlock = TimeSpan.FromSeconds(5);
 
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
     private readonly LogLines _log = new() { Lowest = LogLevel.Error };
     private readonly ConcurrentQueue<(int Number, long Offset, KafkaException? Error)> _told = new();
     private readonly FakeCluster _cluster;

@@ -25,7 +25,7 @@ public sealed class ProducerRecordTests
     [Fact]
     public async Task Timestamps_and_partitions_that_cannot_be_are_refused_when_sent()
     {
-        var time = new ManualTime();
+        var time = new ManualTime { RunsAlone = true };
         await using var cluster = new FakeCluster(time);
         cluster.AddTopic("t");
         await using var producer = new KafkaProducer<string, string>(new() { BootstrapServers = cluster.BootstrapServers, Dialer = cluster.Dialer, Time = time, LingerMs = 0 });

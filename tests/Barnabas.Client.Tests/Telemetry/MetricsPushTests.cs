@@ -17,7 +17,7 @@ public sealed class MetricsPushTests : IAsyncDisposable
 
     private static readonly Guid InstanceId = new(7, 1, 4, new byte[8]);
 
-    private readonly ManualTime _time = new();
+    private readonly ManualTime _time = new() { RunsAlone = true };
     private readonly FakeCluster _cluster;
     private readonly Channel<(PushTelemetryRequest Request, int Bytes, List<MetricPoint> Points)> _pushes =
         Channel.CreateUnbounded<(PushTelemetryRequest, int, List<MetricPoint>)>();

@@ -28,7 +28,7 @@ public abstract class ScriptedConsumers : IAsyncLifetime
     /// <summary>For what a failing test has to say.</summary>
     private string LastAsked => "Asked last: " + string.Join(", ", Cluster.Requests.TakeLast(20).Select(static request => $"{request.Key} of {request.BrokerId} at {request.At.TotalMilliseconds:0}"));
 
-    protected ManualTime Time { get; } = new();
+    protected ManualTime Time { get; } = new() { RunsAlone = true };
 
     protected FakeCluster Cluster { get; }
 
