@@ -71,7 +71,10 @@ public abstract class TwoDisksBench : IAsyncLifetime
     /// <summary>Each start is on another host, so that no request of the last one arrives late.</summary>
     private protected async Task StartAsync(string directories = "/a,/b") =>
         Node = await Site.StartBrokerAsync(
-            1, $"broker-{++Starts}", options => options with { Disk = Failing, Threads = _threads }, [$"log.dirs={directories}", "metadata.log.dir=/a", Heartbeats]);
+            1,
+            $"broker-{++Starts}",
+            options => options with { Disk = Failing, Threads = _threads },
+            [$"log.dirs={directories}", "metadata.log.dir=/a", Heartbeats]);
 
     private protected async Task RestartWithDiskAsync(string directories = "/a,/b")
     {

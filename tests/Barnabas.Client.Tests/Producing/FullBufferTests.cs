@@ -47,9 +47,11 @@ public sealed class FullBufferTests : IAsyncLifetime
             }
         });
 
-        await _time.RunAsync(sending, TimeSpan.FromSeconds(11));
-
+        // Counted before any time passes, because sends that time out make room for more.
+        await _time.IdleAsync();
         Assert.InRange(sends.Count, 10, 2 * BufferMemory / Kilobyte.Length);
+
+        await _time.RunAsync(sending, TimeSpan.FromSeconds(11));
         var refused = await Assert.ThrowsAsync<KafkaTimeoutException>(() => sends[^1]);
         Assert.Contains("max.block.ms", refused.Message, StringComparison.Ordinal);
         await _time.RunAsync(producer.CloseAsync(TimeSpan.Zero));

@@ -128,7 +128,8 @@ public sealed class ProtocolTests : ScriptedConsumers
     public async Task Settings_that_the_consumer_protocol_ignores_are_named_in_the_log()
     {
         using var logging = new LogLines();
-        await using var consumer = Member(GroupProtocol.Consumer, options => options with { HeartbeatIntervalMs = 1000, SessionTimeoutMs = 10_000, Logging = logging });
+        await using var consumer = Member(
+            GroupProtocol.Consumer, options => options with { HeartbeatIntervalMs = 1000, SessionTimeoutMs = 10_000, Logging = logging });
 
         await PollUntilAsync(consumer, () => consumer.Assignment.Count == 1);
 
