@@ -62,6 +62,11 @@ internal sealed class HeartbeatControl(ControllerOptions options, BrokerSessions
                 leadership.RemoveBroker(image, broker.Id, records);
                 sessions.StartControlledShutdown(broker.Id, context.NextOffset + records.Count - 1);
                 break;
+            case BrokerState.ControlledShutdown when leadership.LeadsAny(image, broker.Id):
+                // The former controller has committed only the first batches of the decision above.
+                leadership.RemoveBroker(image, broker.Id, records);
+                sessions.StartControlledShutdown(broker.Id, context.NextOffset + records.Count - 1);
+                break;
         }
 
         AddCordonedDirectories(image, broker, request, records);

@@ -22,6 +22,8 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
     private readonly ElectionRound _unclean = new(
         options.UncleanElectionIntervalMs, partitions.Leaderless, (image, topic, index) => ElectLeaderless(rules, image, topic, index));
 
+    private bool _isNewTerm;
+
     public ControllerResult<ElectLeadersResponse> Elect(MetadataImage image, ElectLeadersRequest request)
     {
         if (request.ElectionType is not (Preferred or Unclean))
@@ -63,6 +65,7 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
     {
         _balance.Restart(nowMs);
         _unclean.Restart(nowMs);
+        _isNewTerm = true;
     }
 
     public bool IsRebalanceDueAt(long timeMs) => options.AutoLeaderRebalance && timeMs >= _balance.DueMs;
@@ -70,6 +73,15 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
     /// <summary>Runs the elections that are due. The reply says whether there may be more.</summary>
     public ControllerResult<bool> ElectWhenDue(MetadataImage image, ControllerContext context)
     {
+        if (_isNewTerm)
+        {
+            _isNewTerm = false;
+            if (ElectSoleReplicas(image) is [_, ..] records)
+            {
+                return ControllerResults.InBatches(records, true);
+            }
+        }
+
         if (IsRebalanceDueAt(context.MonotonicMs))
         {
             return ControllerResults.InBatches(_balance.Continue(image, context.MonotonicMs), true);
@@ -159,4 +171,13 @@ internal sealed class ElectionControl(ControllerOptions options, PartitionRules 
             ? new ApiError(ErrorCode.EligibleLeadersNotAvailable, "Eligible topic partition leaders are not available.")
             : new ApiError(ErrorCode.PreferredLeaderNotAvailable, "The preferred leader was not available.");
     }
+
+    /// <summary>Completes an unfencing that the former controller has left half done. Partitions with several replicas are reviewed all the time.</summary>
+    private List<VersionedRecord> ElectSoleReplicas(MetadataImage image) =>
+    [
+        .. partitions.Leaderless(image)
+            .Where(one => one.Topic.Partitions[one.Index].Replicas is [var only] && image.Cluster.IsActive(only))
+            .Select(one => ElectLeaderless(rules, image, one.Topic, one.Index))
+            .OfType<VersionedRecord>(),
+    ];
 }
