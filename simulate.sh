@@ -17,6 +17,7 @@
 #   blackouts       all nodes lose their power     docs/design/simulated-nodes.md
 #   sick            one of three nodes falls sick  docs/design/simulation.md
 #   stops           the nodes restart in turn      docs/design/simulation.md
+#   large           24 brokers, and slow metadata  docs/design/simulation.md
 #   mirrors         barnabas mirror                docs/design/mirroring.md
 #   services        hosted services, the outbox    docs/design/simulated-services.md
 #   tables          the client's tables            docs/design/simulated-services.md
@@ -30,7 +31,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")" || exit
 source bin/find-runtime.sh
 find_runtime
 configuration=${CONFIGURATION:-Release}
-kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer tiering restore blackouts sick stops mirrors services tables)
+kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer tiering restore blackouts sick stops large mirrors services tables)
 
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' simulate.sh; }
 
@@ -42,7 +43,7 @@ refuse() {
 project_of() {
     case $1 in
         replication | moves) echo Barnabas.Simulation.Replication ;;
-        nodes | zookeeper | migration | transactions | queues | balancer | tiering | restore | blackouts | sick | stops) echo Barnabas.Simulation.Nodes ;;
+        nodes | zookeeper | migration | transactions | queues | balancer | tiering | restore | blackouts | sick | stops | large) echo Barnabas.Simulation.Nodes ;;
         mirrors) echo Barnabas.Simulation.Mirrors ;;
         services | tables) echo Barnabas.Simulation.Services ;;
         *) echo Barnabas.Simulation ;;

@@ -98,6 +98,9 @@ internal sealed class Node
 
     public bool IsRunning => _process is not null;
 
+    /// <summary>The active controller as this node knows it, or -1.</summary>
+    public int Controller => _broker?.Quorum.Leader.LeaderId ?? -1;
+
     public bool MayStart => _world.Now >= _restsUntil;
 
     /// <summary>See <see cref="Settings.OnlyCrashingNode"/>.</summary>

@@ -41,6 +41,11 @@ internal sealed class NodeConfiguration(Settings settings, int id)
             ["log.cleaner.backoff.ms"] = "2000",
             ["log.cleaner.min.cleanable.ratio"] = "0.2",
         };
+        if (settings.HasRacks)
+        {
+            properties["broker.rack"] = $"rack{Settings.RackOf(id)}";
+        }
+
         if (settings.Has(Features.Compaction))
         {
             properties["log.roll.ms"] = "2000";

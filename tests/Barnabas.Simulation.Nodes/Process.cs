@@ -82,6 +82,9 @@ internal sealed class Process(World world, int number, string name, Random rando
         }
     }
 
+    /// <summary>The first record is free, because a change of one record, such as a registration, is no larger in a large cluster.</summary>
+    public override void Charge(int records) => Working?.Spend(Math.Max(records - 1, 0) * World.TimePerRecord);
+
     public override ValueTask Yield()
     {
         var turn = new Completion(this);

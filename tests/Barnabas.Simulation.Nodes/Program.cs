@@ -3,6 +3,7 @@ using System.Globalization;
 using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.Balancing;
 using Barnabas.Simulation.Nodes.Blackouts;
+using Barnabas.Simulation.Nodes.Large;
 using Barnabas.Simulation.Nodes.Queues;
 using Barnabas.Simulation.Nodes.Sickness;
 using Barnabas.Simulation.Nodes.Stops;
@@ -13,6 +14,7 @@ using Barnabas.Simulation.Nodes.ZooKeeperMode;
 // Runs seeds and prints the hash of each run with its outcome. --trace also prints what the nodes log; --sabotage builds a mistake into them.
 // With "transactions" the clients run transactions, and with "queues" they are share consumers. Otherwise --windows gives the disks the rules of Windows.
 // With "sick", one node falls sick, beside transactions and a producer with acks=1. With "stops", the nodes are restarted in turn.
+// With "large", dozens of brokers lose a rack and then their power, and metadata takes time.
 // --with and --without take features, separated by commas, and override what the seeds draw.
 string Value(string option, string otherwise) => Array.IndexOf(args, option) is >= 0 and var at && at + 1 < args.Length ? args[at + 1] : otherwise;
 
@@ -31,6 +33,7 @@ for (int seed = first; seed < first + seeds; seed++)
         _ when args.Contains("balancer") => BalancerRun.Run(seed, log, draw),
         _ when args.Contains("blackouts") => BlackoutRun.Run(seed, log, draw),
         _ when args.Contains("sick") => SickRun.Run(seed, Enum.Parse<SickMistake>(mistake, ignoreCase: true), log, draw),
+        _ when args.Contains("large") => LargeRun.Run(seed, log),
         _ when args.Contains("stops") => StopRun.Run(seed, log, draw),
         _ when args.Contains("tiering") => TieringRun.Run(seed, Enum.Parse<TieringMistake>(mistake, ignoreCase: true), log, draw),
         _ when args.Contains("restore") => RestoreRun.Run(seed, Enum.Parse<TieringMistake>(mistake, ignoreCase: true), log, draw),

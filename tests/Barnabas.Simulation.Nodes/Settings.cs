@@ -32,6 +32,9 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
 
     public int Brokers { get; init; } = Machines.Count;
 
+    /// <summary>Whether the brokers name their racks: see <see cref="RackOf"/>.</summary>
+    public bool HasRacks { get; init; }
+
     /// <summary>Whether a KRaft cluster has eligible leader replicas.</summary>
     public bool HasElr { get; init; } = true;
 
@@ -86,6 +89,9 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
 
     /// <summary>Replaces the handlers of a node's process.</summary>
     internal Func<Process, IApiHandler, IApiHandler> Decorate { get; init; } = static (_, handler) => handler;
+
+    /// <summary>Each rack has one voter.</summary>
+    public static int RackOf(int id) => id % Machines.Count;
 
     public bool Has(Features feature) => (Features & feature) != 0;
 

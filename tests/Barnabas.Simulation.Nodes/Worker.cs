@@ -1,6 +1,6 @@
 namespace Barnabas.Simulation.Nodes;
 
-/// <summary>The threads of one pool or loop. An event takes no time, so a slow sync delays whatever those threads do next instead.</summary>
+/// <summary>The threads of one pool or loop. An event takes no time, so a slow sync or long work delays whatever those threads do next instead.</summary>
 internal sealed class Worker(Process process)
 {
     private long _busyUntil;
@@ -8,6 +8,9 @@ internal sealed class Worker(Process process)
     public void Post(Action work) => process.Post(() => RunWhenFree(work));
 
     public void Occupy(TimeSpan duration) => _busyUntil = Math.Max(_busyUntil, process.World.Now + duration.Ticks);
+
+    /// <summary>Unlike the waits of <see cref="Occupy"/>, which overlap, work adds up.</summary>
+    public void Spend(TimeSpan duration) => _busyUntil = Math.Max(_busyUntil, process.World.Now) + duration.Ticks;
 
     public void RunWhenFree(Action work)
     {

@@ -20,6 +20,9 @@ internal sealed class World(Trace trace)
     /// <summary>In ticks of a <see cref="TimeSpan"/>, since the beginning.</summary>
     public long Now { get; private set; }
 
+    /// <summary>How long a thread takes to decide on a metadata record, or to replay it.</summary>
+    public TimeSpan TimePerRecord { get; set; }
+
     /// <summary>The first broken promise; null if there is none.</summary>
     public string? Failure { get; private set; }
 

@@ -269,6 +269,9 @@ public sealed class Controller
     /// <summary>The decisions whose records are all below an offset have been answered.</summary>
     internal void OnCommitted(long offset, long nowMs) => _sessions.Release(offset, nowMs);
 
+    /// <summary>Every heartbeat that arrived before this time has been decided. Later ones may still be queued.</summary>
+    internal void OnHeardUntil(long timeMs) => _sessions.HeardUntilMs = timeMs;
+
     /// <summary>When <see cref="FenceStaleBroker"/> may have something to do next; null if never.</summary>
     internal long? NextSessionEndMs(long nowMs) => _sessions.NextEndMs(nowMs);
 }

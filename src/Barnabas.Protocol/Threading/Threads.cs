@@ -43,6 +43,11 @@ internal abstract class Threads
     /// <exception cref="AggregateException">The work failed for some of the items.</exception>
     public abstract void ForEach<T>(IEnumerable<T> items, int limit, Action<T> work);
 
+    /// <summary>Says that this thread has just worked on so many metadata records. That takes no time in a simulation unless it is told.</summary>
+    public virtual void Charge(int records)
+    {
+    }
+
     /// <summary>Lets other work run first.</summary>
     public abstract ValueTask Yield();
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Raft.Voters;
 
 namespace Barnabas.Raft.Consensus;
@@ -13,11 +14,14 @@ internal sealed class VoterProgress
 
     private readonly ReplicaKey _leader;
     private readonly QuorumTimes _times;
-    private readonly SortedDictionary<ReplicaKey, Replica> _observers = [];
+    private readonly ImmutableSortedDictionary<ReplicaKey, Replica>.Builder _observers = ImmutableSortedDictionary.CreateBuilder<ReplicaKey, Replica>();
     private SortedDictionary<ReplicaKey, Replica> _followers = [];
 
     /// <summary>The leader counts unless it is about to leave.</summary>
     private bool _isLeaderVoter;
+
+    /// <summary>No observer's session ends before this time.</summary>
+    private long _forgetAt;
 
     public VoterProgress(ReplicaKey leader, VoterSet voters, QuorumTimes times, long now)
     {
@@ -45,8 +49,8 @@ internal sealed class VoterProgress
     /// <summary>The other voters.</summary>
     public IEnumerable<KeyValuePair<ReplicaKey, Replica>> Followers => _followers;
 
-    /// <summary>The nodes that fetch and are not voters.</summary>
-    public IEnumerable<KeyValuePair<ReplicaKey, Replica>> Observers => _observers;
+    /// <summary>The nodes that fetch and are not voters, as of now. Costs only what has changed since the last call.</summary>
+    public ImmutableSortedDictionary<ReplicaKey, Replica> Observers => _observers.ToImmutable();
 
     private int Count => _followers.Count + (_isLeaderVoter ? 1 : 0);
 
@@ -72,6 +76,7 @@ internal sealed class VoterProgress
             _observers[key] = former;
         }
 
+        _forgetAt = now;
         _isLeaderVoter = voters.Contains(_leader);
     }
 
@@ -84,9 +89,9 @@ internal sealed class VoterProgress
         }
 
         ReplicaKey voter = _followers.Keys.FirstOrDefault(node.Matches, new ReplicaKey(-1, default));
-        SortedDictionary<ReplicaKey, Replica> group = voter.Id < 0 ? _observers : _followers;
+        IDictionary<ReplicaKey, Replica> group = voter.Id < 0 ? _observers : _followers;
         ReplicaKey key = voter.Id < 0 ? node : voter;
-        Replica before = group.GetValueOrDefault(key, new Replica(0, now, now, -1, long.MaxValue));
+        Replica before = group.TryGetValue(key, out Replica? known) ? known : new Replica(0, now, now, -1, long.MaxValue);
         // Under constant appends no follower ever has the last record, but one that has everything the leader had at its previous fetch was caught up at that
         // time.
         long caughtUpAt = endOffset >= leaderEndOffset ? now : endOffset >= before.LeaderEndOffset ? before.SeenAt : before.CaughtUpAt;
@@ -107,10 +112,17 @@ internal sealed class VoterProgress
     /// <summary>Forgets observers that have stopped fetching.</summary>
     public void Forget(long now)
     {
+        if (now < _forgetAt)
+        {
+            return;
+        }
+
         foreach (ReplicaKey gone in _observers.Where(o => now - o.Value.SeenAt >= ObserverSession).Select(o => o.Key).ToList())
         {
             _observers.Remove(gone);
         }
+
+        _forgetAt = _observers.Values.Select(static observer => observer.SeenAt).DefaultIfEmpty(now).Min() + ObserverSession;
     }
 
     /// <summary>Returns the voters that have been silent for half a fetch timeout and are due another BeginQuorumEpoch.</summary>

@@ -35,6 +35,9 @@ public sealed class MetadataLog : IDisposable
 
     /// <summary>The snapshot that last failed its check, so that it is read and reported only once.</summary>
     private OffsetAndEpoch? _damaged;
+
+    /// <summary>The offset of a snapshot that has just passed its check, which spares the next cleaning from reading it.</summary>
+    private long _checkedOffset = -1;
     private bool _isGivenUp;
 
     /// <summary>The lineage of the latest snapshot, once <see cref="Resume"/> has read it.</summary>
@@ -305,6 +308,23 @@ public sealed class MetadataLog : IDisposable
         writer.Freeze();
     }
 
+    /// <summary>Checks a new snapshot now if reading it would hold up the quorum during the next cleaning. Thread-safe.</summary>
+    internal void CheckIfLarge(OffsetAndEpoch id)
+    {
+        try
+        {
+            string path = Path.Combine(Directory, SnapshotFileName.Of(id));
+            if (_disk.FileExists(path) && _disk.FileLength(path) > MaxBatchBytes && ErrorOf(id) is null)
+            {
+                Volatile.Write(ref _checkedOffset, id.Offset);
+            }
+        }
+        catch (FileInUseException)
+        {
+            // The cleaning checks it instead.
+        }
+    }
+
     internal bool HasSnapshotFile(OffsetAndEpoch id) => _disk.FileExists(Path.Combine(Directory, SnapshotFileName.Of(id)));
 
     public void AddSnapshot(OffsetAndEpoch id)
@@ -337,7 +357,7 @@ public sealed class MetadataLog : IDisposable
     {
         // A file that is in use is left for the next call.
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
-        bool isLatestIntact = false;
+        bool isLatestIntact = LatestSnapshot is { } latest && Interlocked.CompareExchange(ref _checkedOffset, -1, latest.Offset) == latest.Offset;
         while (_snapshots.Count > 1 && IsBeyondRetention(_snapshots.Min, now) && (isLatestIntact = isLatestIntact || IsIntact(_snapshots.Max)))
         {
             OffsetAndEpoch oldest = _snapshots.Min;

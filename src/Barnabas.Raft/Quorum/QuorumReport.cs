@@ -1,3 +1,4 @@
+using System.Collections;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Voters;
 
@@ -25,14 +26,14 @@ internal static class QuorumReport
 
         var own = new QuorumDescription.Replica(self.Id, DirectoryOf(self), machine.Log.EndOffset, wallClock, wallClock);
         QuorumDescription.Replica[] voters = [.. leadership.Progress.Followers.Select(Describe)];
-        QuorumDescription.Replica[] observers = [.. leadership.Progress.Observers.Select(Describe)];
+        IEnumerable<QuorumDescription.Replica> observers = leadership.Progress.Observers.Select(Describe);
         bool isVoter = state.Voters.Contains(self);
         return before with
         {
             KRaftVersion = state.KRaftVersion,
             MajoritySeenAtMs = leadership.Progress.MajoritySeenAt,
             Voters = InOrder(isVoter ? voters.Append(own) : voters),
-            Observers = InOrder(isVoter ? observers : observers.Append(own)),
+            Observers = new LazyReplicas(() => InOrder(isVoter ? observers : observers.Append(own))),
         };
 
         QuorumDescription.Replica Describe(KeyValuePair<ReplicaKey, VoterProgress.Replica> node)
@@ -47,5 +48,19 @@ internal static class QuorumReport
 
         QuorumDescription.Replica[] InOrder(IEnumerable<QuorumDescription.Replica> replicas) =>
             [.. replicas.OrderBy(static replica => replica.NodeId).Select(replica => replica with { Endpoints = state.Voters.Find(replica.NodeId)?.Endpoints ?? [] })];
+    }
+
+    /// <summary>Every fetch of every broker changes the description, but few readers want the observers.</summary>
+    private sealed class LazyReplicas(Func<QuorumDescription.Replica[]> describe) : IReadOnlyList<QuorumDescription.Replica>
+    {
+        public int Count => Replicas.Count;
+
+        private IReadOnlyList<QuorumDescription.Replica> Replicas => field ??= describe();
+
+        public QuorumDescription.Replica this[int index] => Replicas[index];
+
+        public IEnumerator<QuorumDescription.Replica> GetEnumerator() => Replicas.GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 }

@@ -22,6 +22,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     private readonly SnapshotTransfer _transfer;
     private readonly HistoryComparison _history;
     private readonly LogGuard _guard;
+    private readonly RecentBatches _recent;
     private readonly QuorumAddresses _addresses;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -34,6 +35,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
 
     /// <summary>The end of the committed records delivered to the listener.</summary>
     private long _delivered;
+
+    /// <summary>Whether committed records wait for room in an <see cref="IPacedListener"/>.</summary>
+    private bool _isDeliveryPaused;
     private bool _hasOtherVoters;
 
     /// <summary>
@@ -67,6 +71,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         _transfer = new SnapshotTransfer(logOptions.Storage.Disk, log.Directory);
         _history = new HistoryComparison(log, _logger);
         _guard = new LogGuard(options, log, logOptions.Storage);
+        _recent = new RecentBatches(log);
         _addresses = new QuorumAddresses(options.Node.Self, options.Addresses, options.ListenerNames);
         _timer = _time.CreateTimer(_ => _post(() => Drive((machine, now) => machine.Tick(now))), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _description = new QuorumDescription(new LeaderAndEpoch(-1, log.LastEpoch), 0, [], []);
@@ -170,6 +175,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     {
         var id = new OffsetAndEpoch(lastOffset + 1, lastEpoch);
         _log.WriteSnapshot(id, lastTimestamp, Machine.Voters.At(id.Offset).ToRecords(), records);
+        _log.CheckIfLarge(id);
         return id;
     }
 
@@ -181,6 +187,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
 
     public void Clean()
     {
+        _recent.Clear();
         _log.Clean(WallClock);
         if (_log.LatestSnapshot is { } latest)
         {
@@ -327,6 +334,8 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 MembershipFile.Save(_logOptions.Storage.Disk, _logOptions.LogDirectory, _options.Node.Key.DirectoryId, save.Membership);
                 break;
             case AppendLeaderChange change:
+                // Only a leader serves fetches, and its log only grows.
+                _recent.Clear();
                 _ownStart = change.Offset;
                 _log.Append(ControlBatches.LeaderChange(_options.Node.Id, Machine.Voters.Current.Voters.Ids, change, WallClock));
                 break;
@@ -365,7 +374,9 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
                 Complete(answer.Token, ReadSnapshot(answer, ((InboundCall)answer.Token).Request));
                 break;
             case Commit commit:
-                Deliver(commit.HighWatermark);
+                _log.UpdateHighWatermark(commit.HighWatermark);
+                _description = _description with { HighWatermark = commit.HighWatermark };
+                Deliver();
                 break;
         }
     }
@@ -401,7 +412,7 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
         ((InboundCall)token).Response.Complete(response with { LeaderAddress = _addresses.Find(response.Leader.LeaderId) });
 
     private IReadOnlyList<ReplicatedBatch> ReadBatches(long offset, QuorumRequest request) =>
-        offset < _log.EndOffset ? _log.ReadReplicated(offset, MaxBytes((request as FetchRequest)?.MaxBytes)) : [];
+        _recent.Read(offset, MaxBytes((request as FetchRequest)?.MaxBytes));
 
     private FetchSnapshotResponse ReadSnapshot(AnswerWithSnapshot answer, QuorumRequest request)
     {
@@ -438,21 +449,41 @@ internal sealed class ReplicatedQuorum : IQuorum, IQuorumPeer
     }
 
     /// <summary>Delivers committed records to the listener, except those that this node appended as leader, which it already knows.</summary>
-    private void Deliver(long highWatermark)
+    private void Deliver()
     {
-        _log.UpdateHighWatermark(highWatermark);
+        if (_isDeliveryPaused)
+        {
+            return;
+        }
+
+        long highWatermark = _description.HighWatermark;
         foreach (QuorumBatch batch in _log.Read(_delivered, Math.Min(highWatermark, _ownStart), VoterSetState.Static, static _ => { }))
         {
             // The batch that contains the end of a snapshot may start before it.
-            if (batch.LastOffset >= _delivered)
+            if (batch.LastOffset < _delivered)
             {
-                _listener!.OnCommitted(batch);
+                continue;
+            }
+
+            _listener!.OnCommitted(batch);
+            if (_listener is IPacedListener { IsFull: true } paced)
+            {
+                _delivered = batch.LastOffset + 1;
+                _isDeliveryPaused = true;
+                paced.WhenDrained(ResumeDelivery);
+                return;
             }
         }
 
-        _delivered = highWatermark;
-        _description = _description with { HighWatermark = highWatermark };
+        _delivered = Math.Max(_delivered, highWatermark);
         _listener!.OnHighWatermark(highWatermark);
+    }
+
+    private void ResumeDelivery()
+    {
+        _isDeliveryPaused = false;
+        Deliver();
+        Announce();
     }
 
     private void Announce()

@@ -29,24 +29,7 @@ public sealed class BusyControllerTests : IAsyncLifetime
         var controller = new Controller(new() { NodeId = 1, ClusterId = ClusterId, BrokerSessionTimeoutMs = SessionSeconds * 1000 }, validator, new Random(1));
         _loop = new(new() { Bootstrap = BootstrapRecords.Create(MetadataVersion.Latest) }, _quorum, controller, _time, NullLogger<ControllerLoop>.Instance);
         await _loop.StartAsync();
-        var registration = new BrokerRegistrationRequest
-        {
-            BrokerId = 2,
-            ClusterId = ClusterId,
-            IncarnationId = Guid.NewGuid(),
-            LogDirs = [Guid.NewGuid()],
-            Features =
-            [
-                .. SupportedFeatures.All.Select(static feature => new BrokerRegistrationRequest.Feature
-                {
-                    Name = feature.Key,
-                    MinSupportedVersion = feature.Value.Min,
-                    MaxSupportedVersion = feature.Value.Max,
-                }),
-            ],
-        };
-        _epoch = (await _loop.SubmitAsync((controller, context) => controller.RegisterBroker(registration, context))).BrokerEpoch;
-        Assert.False((await HeartbeatAsync()).IsFenced);
+        _epoch = await JoinAsync(2);
     }
 
     public ValueTask DisposeAsync() => _loop.DisposeAsync();
@@ -80,25 +63,89 @@ public sealed class BusyControllerTests : IAsyncLifetime
 
         await PassAsync(2 * SessionSeconds);
         Assert.False(heartbeat.IsCompleted);
-        await OnLoopAsync(() => _quorum.Commits = true);
+        _loop.PostToQuorum(() =>
+        {
+            _quorum.Commits = true;
+            _quorum.Flush();
+        });
 
         await Task.WhenAll(transaction, heartbeat);
         await AssertFencedOnlyAfterAnotherSessionAsync();
     }
 
-    private async Task AssertFencedOnlyAfterAnotherSessionAsync()
+    [Fact]
+    public async Task Broker_whose_heartbeat_arrives_during_the_long_fencing_of_another_is_not_fenced()
+    {
+        await JoinAsync(3);
+        var heartbeat = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _quorum.OnFencing = () =>
+        {
+            _quorum.OnFencing = null;
+            Task sent = HeartbeatAsync();
+            _time.AdvanceMs(2 * SessionSeconds * 1000);
+            heartbeat.SetResult(sent);
+        };
+        await PassAsync(SessionSeconds / 2);
+        await HeartbeatAsync();
+
+        await PassAsync((SessionSeconds / 2) + 1);
+        await await heartbeat.Task;
+
+        await AssertFencedOnlyAfterAnotherSessionAsync(otherFencings: 1);
+    }
+
+    [Fact]
+    public async Task Quorum_goes_on_during_a_long_decision()
+    {
+        using var answered = new ManualResetEventSlim();
+
+        bool hasGoneOn = await _loop.SubmitAsync((_, _) =>
+        {
+            _loop.PostToQuorum(answered.Set);
+            return ControllerResults.Reply(answered.Wait(TimeSpan.FromMinutes(1)));
+        });
+
+        Assert.True(hasGoneOn);
+    }
+
+    private async Task<long> JoinAsync(int brokerId)
+    {
+        var registration = new BrokerRegistrationRequest
+        {
+            BrokerId = brokerId,
+            ClusterId = ClusterId,
+            IncarnationId = Guid.NewGuid(),
+            LogDirs = [Guid.NewGuid()],
+            Features =
+            [
+                .. SupportedFeatures.All.Select(static feature => new BrokerRegistrationRequest.Feature
+                {
+                    Name = feature.Key,
+                    MinSupportedVersion = feature.Value.Min,
+                    MaxSupportedVersion = feature.Value.Max,
+                }),
+            ],
+        };
+        long epoch = (await _loop.SubmitAsync((controller, context) => controller.RegisterBroker(registration, context))).BrokerEpoch;
+        Assert.False((await HeartbeatAsync(brokerId, epoch)).IsFenced);
+        return epoch;
+    }
+
+    private async Task AssertFencedOnlyAfterAnotherSessionAsync(int otherFencings = 0)
     {
         await PassAsync(SessionSeconds - 2);
         Assert.False(await IsFencedAsync());
-        Assert.Equal(0, _quorum.Fencings);
+        Assert.Equal(otherFencings, _quorum.Fencings);
         await PassAsync(4);
         Assert.True(await IsFencedAsync());
 
         Task<bool> IsFencedAsync() => _loop.SubmitAsync(static (controller, _) => ControllerResults.Reply(controller.Image.Cluster.Broker(2)!.Fenced));
     }
 
-    private Task<BrokerHeartbeatResponse> HeartbeatAsync() =>
-        _loop.SubmitAsync((controller, context) => controller.Heartbeat(new() { BrokerId = 2, BrokerEpoch = _epoch, CurrentMetadataOffset = _epoch }, context));
+    private Task<BrokerHeartbeatResponse> HeartbeatAsync() => HeartbeatAsync(2, _epoch);
+
+    private Task<BrokerHeartbeatResponse> HeartbeatAsync(int brokerId, long epoch) => _loop.SubmitAsync(
+        (controller, context) => controller.Heartbeat(new() { BrokerId = brokerId, BrokerEpoch = epoch, CurrentMetadataOffset = epoch }, context));
 
     private async Task PassAsync(int seconds)
     {
@@ -127,6 +174,8 @@ public sealed class BusyControllerTests : IAsyncLifetime
 
         public int Fencings { get; private set; }
 
+        public Action? OnFencing { get; set; }
+
         public LeaderAndEpoch Leader => new(1, 1);
 
         public long NextOffset { get; private set; }
@@ -135,7 +184,12 @@ public sealed class BusyControllerTests : IAsyncLifetime
 
         public long Append(IReadOnlyList<ReadOnlyMemory<byte>> records)
         {
-            Fencings += records.Count(static record => MetadataRecordCodec.Decode(record).Message is BrokerRegistrationChangeRecord { Fenced: 1 });
+            if (records.Any(static record => MetadataRecordCodec.Decode(record).Message is BrokerRegistrationChangeRecord { Fenced: 1 }))
+            {
+                Fencings++;
+                OnFencing?.Invoke();
+            }
+
             return (NextOffset += records.Count) - 1;
         }
 

@@ -1,6 +1,7 @@
 using Barnabas.Simulation.Nodes;
 using Barnabas.Simulation.Nodes.Balancing;
 using Barnabas.Simulation.Nodes.Blackouts;
+using Barnabas.Simulation.Nodes.Large;
 using Barnabas.Simulation.Nodes.Sickness;
 using Barnabas.Simulation.Nodes.Stops;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
@@ -106,6 +107,11 @@ public sealed class SimulatedNodesTests
     [Slow]
     public void A_clean_stop_neither_loses_nor_doubles_a_record() =>
         Assert.All(Enumerable.Range(5, Storm.IsOn ? 60 : 4), static seed => AssertPassed(StopRun.Run(seed)));
+
+    [Fact]
+    [Slow]
+    public void A_large_cluster_keeps_its_controller_through_the_loss_of_a_rack_and_of_all_power() =>
+        Assert.All(Enumerable.Range(1, Storm.IsOn ? 10 : 1), static seed => AssertPassed(LargeRun.Run(seed)));
 
     [Fact]
     public void Balancers_keep_their_promises()

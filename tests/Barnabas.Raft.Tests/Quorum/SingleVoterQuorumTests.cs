@@ -303,6 +303,31 @@ public sealed class SingleVoterQuorumTests : IDisposable
 
     private static ReadOnlyMemory<byte>[] Values(params string[] values) => [.. values.Select(v => (ReadOnlyMemory<byte>)System.Text.Encoding.UTF8.GetBytes(v))];
 
+    [Fact]
+    public void Batches_wait_in_the_log_while_the_listener_is_full_and_the_node_leads_only_after_them()
+    {
+        using (SingleVoterQuorum first = Open())
+        {
+            first.Start(new Listener());
+            first.Append(Values("a", "b"));
+            first.Append(Values("c"));
+            first.Flush();
+        }
+
+        using SingleVoterQuorum second = Open();
+        var listener = new FullListener();
+        second.Start(listener);
+        Assert.Equal(["1:a,b"], listener.Batches);
+
+        listener.Resume();
+        Assert.Equal(["1:a,b", "3:c"], listener.Batches);
+        Assert.Equal((-1, 0), (second.Leader.LeaderId, listener.HighWatermark));
+
+        listener.Resume();
+        Assert.Equal(["1:a,b", "3:c"], listener.Batches);
+        Assert.Equal((1, 5), (second.Leader.LeaderId, listener.HighWatermark));
+    }
+
     private string[] Snapshots() => [.. Directory.GetFiles(MetadataLog.PathIn(_directory.Path), "*.checkpoint").Order(StringComparer.Ordinal)];
 
     /// <summary>Waits longer than metadata.log.segment.ms before each value, so that it starts a segment.</summary>
@@ -331,7 +356,16 @@ public sealed class SingleVoterQuorumTests : IDisposable
         return new SingleVoterQuorum(1, Guid.Empty, MetadataLog.Open(options), options);
     }
 
-    private sealed class Listener : IQuorumListener
+    private sealed class FullListener : Listener, IPacedListener
+    {
+        public bool IsFull => true;
+
+        public Action Resume { get; private set; } = static () => Assert.Fail("The delivery has not paused.");
+
+        public void WhenDrained(Action resume) => Resume = resume;
+    }
+
+    private class Listener : IQuorumListener
     {
         public List<string> Batches { get; } = [];
 

@@ -104,7 +104,7 @@ internal sealed class ControllerNode : IMetadataPublisher, IAsyncDisposable
             },
             MetadataLog.Open(logOptions),
             logOptions,
-            action => loop!.Post(action));
+            action => loop!.PostToQuorum(action));
         var controllerOptions = new ControllerOptions { NodeId = id, ClusterId = ClusterId, QuorumNodeIds = [.. voters], BrokerSessionTimeoutMs = OneHour };
         var validator = new ControllerConfigValidator(BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1" }));
         loop = new ControllerLoop(

@@ -10,7 +10,7 @@ namespace Barnabas.Broker.Membership;
 
 /// <summary>
 /// Registers this controller again if it is unregistered while it runs. Otherwise the cluster could be upgraded to a feature level that it does not support,
-/// and tools could not find it. Runs on the quorum loop.
+/// and tools could not find it. Runs on the controller loop.
 /// </summary>
 internal sealed partial class ControllerRegistrationWatch(
     ControllerRegistrationRequest registration, IClusterController active, NodeTasks tasks, ILogger logger) : IMetadataPublisher

@@ -11,7 +11,7 @@ namespace Barnabas.Broker.Membership;
 /// Detects that another broker's process has exited, long before its session expires. Each controller keeps an idle connection to every broker. If it closes
 /// and the port refuses the next one, the broker is gone, and the active controller can fence it. A false alarm is safe: a live broker is unfenced by its next
 /// heartbeat. A broker that is frozen or cut off keeps its session. <c>fence</c> fences a broker in the given epoch if this node is the active controller, and
-/// returns whether it is. Used by the quorum loop.
+/// returns whether it is. Used by the controller loop.
 /// </summary>
 internal sealed partial class DeadBrokerWatch(
     int nodeId, string listenerName, IBrokerDialer dialer, Func<int, long, Task<bool>> fence, NodeTasks tasks, ILogger logger) : IMetadataPublisher

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Metadata;
 
-/// <summary>Log messages of the quorum loop.</summary>
+/// <summary>Log messages of the controller loop.</summary>
 internal static partial class ControllerLog
 {
     [LoggerMessage(1, LogLevel.Information, "Controller {NodeId} is active in epoch {Epoch}: metadata up to offset {Offset}, metadata.version {Version}, {Topics} topics")]

@@ -14,17 +14,18 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>
-/// The quorum loop of a node: one thread for the quorum, for the <see cref="MetadataFollower"/>, and, while this node leads the quorum, for its
-/// <see cref="ControllerTerm"/>. Decisions that are waiting together share one flush. <see cref="Image"/>, <see cref="SubmitAsync"/>, <see cref="Post"/> and
-/// <see cref="Completion"/> are thread-safe; everything else belongs to the loop.
+/// The controller loop of a node: one thread for the <see cref="MetadataFollower"/> and, while this node leads the quorum, for its
+/// <see cref="ControllerTerm"/>. The quorum runs beside it, on a <see cref="QuorumLoop"/>. Decisions that are waiting together share one flush.
+/// <see cref="Image"/>, <see cref="SubmitAsync"/>, <see cref="Post"/> and <see cref="Completion"/> are thread-safe; everything else belongs to the loop.
 /// </summary>
 [Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDisposable
 {
-    private const int MaxDecisionsPerFlush = 256;
+    /// <summary>So many records are flushed without waiting for the decisions that are queued.</summary>
+    private const int MaxUnflushedRecords = 1000;
 
     private readonly ControllerLoopOptions _options;
-    private readonly IQuorum _quorum;
+    private readonly QuorumLoop _quorum;
     private readonly Controller _controller;
     private readonly MetadataFollower _metadata;
     private readonly Resignation _resignation;
@@ -42,6 +43,8 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     private ControllerTerm? _term;
     private long _committedOffset;
     private long _appliedEnd;
+    private bool _isFlushQueued;
+    private bool _areDutiesQueued;
 
     /// <summary>The last other node that was the active controller.</summary>
     private int _predecessor = -1;
@@ -51,12 +54,16 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         _options = options;
         _started = new(options.Threads);
         _completion = new(options.Threads);
-        _quorum = quorum;
         _controller = controller;
         _resignation = new Resignation(controller.Options.NodeId, controller.Options.IsCombined);
         _time = time;
-        _logger = logger;
-        _metadata = new MetadataFollower(options, quorum, Post, time, logger) { EndBeforeStart = quorum.NextOffset };
+        _logger = new GatedLogger(logger, options.QuorumGate);
+        _quorum = new QuorumLoop(quorum, options.QuorumGate, options.Threads, time)
+        {
+            WakeListener = () => Post(static () => { }),
+            OnFlushed = _resignation.OnFlushed,
+        };
+        _metadata = new MetadataFollower(options, _quorum, Post, time, _logger) { EndBeforeStart = quorum.NextOffset };
     }
 
     /// <summary>The latest committed and published metadata.</summary>
@@ -82,7 +89,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     /// <exception cref="RaftStorageException">The metadata log cannot be used.</exception>
     public async Task StartAsync()
     {
-        _loop = _options.Threads.Run("quorum", Run());
+        _loop = _options.Threads.Run("controller", Run());
         await _started.Task.ConfigureAwait(false);
         var interval = TimeSpan.FromMilliseconds(_options.TickIntervalMs);
         _timer = _time.CreateTimer(
@@ -101,7 +108,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     public Task<TReply> SubmitAsync<TReply>(Func<Controller, ControllerContext, ControllerResult<TReply>> decide)
     {
         var work = new ControllerWork<TReply>(decide, _options.Threads);
-        if (!_work.Writer.TryWrite(new Work(work, null)))
+        if (!_work.Writer.TryWrite(new Work(_time.MonotonicMs, work, null)))
         {
             work.Fail(Stopped());
         }
@@ -110,14 +117,17 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     }
 
     /// <summary>Runs an action on the loop, unless the loop has stopped.</summary>
-    internal void Post(Action action) => _work.Writer.TryWrite(new Work(null, action));
+    internal void Post(Action action) => _work.Writer.TryWrite(new Work(_time.MonotonicMs, null, action));
+
+    /// <inheritdoc cref="QuorumLoop.Post"/>
+    internal void PostToQuorum(Action action) => _quorum.Post(action);
 
     /// <summary>Publishes unchanged partitions again, for subscribers that could not apply them the first time.</summary>
     /// <exception cref="RaftStorageException">The controller has stopped.</exception>
     public Task PublishAgainAsync(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions)
     {
         var published = new Completion(_options.Threads);
-        return _work.Writer.TryWrite(new Work(null, Publish, published)) ? published.Task : Task.FromException(Stopped());
+        return _work.Writer.TryWrite(new Work(_time.MonotonicMs, null, Publish, published)) ? published.Task : Task.FromException(Stopped());
 
         void Publish()
         {
@@ -167,7 +177,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         ControllerTerm? ended = _term;
         _term = null;
         ended?.End(new RaftStorageException($"Node {_controller.Options.NodeId} is no longer the active controller, so the outcome is unknown."));
-        _term = leader.IsLeader(_controller.Options.NodeId) ? new ControllerTerm(_quorum, _controller, _metadata, _time, _logger) : null;
+        _term = leader.IsLeader(_controller.Options.NodeId) ? new ControllerTerm(_quorum, _controller, _metadata, _options.Threads, _time, _logger) : null;
         if (_term is { } term)
         {
             _resignation.BeginTerm();
@@ -185,25 +195,23 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
 
     private IEnumerable<Task> Run()
     {
-        if (!Succeeds(() => _quorum.Start(this)))
-        {
-            yield break;
-        }
-
-        while (true)
+        bool isSound = Succeeds(() => _quorum.Start(this));
+        while (isSound)
         {
             Task<bool> more = _work.Reader.WaitToReadAsync().AsTask();
             yield return more;
             if (!more.Result)
             {
-                Succeeds(End);
-                yield break;
+                break;
             }
 
-            if (!Succeeds(DoWaiting))
-            {
-                yield break;
-            }
+            isSound = Succeeds(DoNext);
+        }
+
+        yield return _quorum.StopAsync();
+        if (isSound)
+        {
+            Succeeds(End);
         }
     }
 
@@ -229,27 +237,41 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         }
     }
 
-    private void DoWaiting()
+    private void DoNext()
     {
-        long end = _quorum.NextOffset;
-        for (int i = 0; i < MaxDecisionsPerFlush && _work.Reader.TryRead(out Work work); i++)
+        // First, so that no reply to a committed decision waits for the decisions that are queued.
+        _quorum.DeliverNews();
+        if (_work.Reader.TryRead(out Work work))
         {
+            _controller.OnHeardUntil(work.QueuedMs);
             Do(work);
         }
 
-        long beganMs = _time.MonotonicMs;
-        _quorum.Flush();
-        if (_term is { IsActive: true } && _quorum.NextOffset > end)
-        {
-            _resignation.OnFlushed(_time.MonotonicMs - beganMs);
-        }
-
+        FlushSoon();
         _term?.Complete(_committedOffset);
         _metadata.SnapshotIfDue();
     }
 
+    private void FlushSoon()
+    {
+        if (_quorum.UnflushedRecords >= MaxUnflushedRecords)
+        {
+            _quorum.Flush();
+        }
+        else if (_quorum.UnflushedRecords > 0 && !_isFlushQueued)
+        {
+            _isFlushQueued = true;
+            Post(() =>
+            {
+                _isFlushQueued = false;
+                _quorum.Flush();
+            });
+        }
+    }
+
     private void End()
     {
+        _quorum.DeliverNews();
         _term?.End(Stopped());
         _started.Fail(Stopped());
         _completion.Complete();
@@ -282,6 +304,7 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     /// </summary>
     private void Fail(Exception exception)
     {
+        _quorum.Halt();
         _started.Fail(exception);
         _work.Writer.TryComplete();
         _term?.End(exception);
@@ -350,16 +373,34 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
     private void Tick(long due)
     {
         _quorum.Clean();
-        // If a slow disk has held up the loop, heartbeats that arrived meanwhile may still be queued. The next tick comes after them.
+        if (_areDutiesQueued)
+        {
+            return;
+        }
+
+        // Before the review, and not in a tick that has waited behind another, so that the elections of the last review are committed.
         if (_time.GetElapsedTime(due).TotalMilliseconds < _options.TickIntervalMs)
         {
-            // Before the review, so that the elections of the last one are committed.
             ResignIfSick();
-            DecideWhileTrue(static (controller, context) => controller.FenceStaleBroker(context));
-            DecideWhileTrue(static (controller, context) => controller.Sickness.Review(controller.Image, context));
-            DecideWhileTrue(static (controller, context) => controller.ElectLeadersWhenDue(context));
-            DecideWhileTrue(static (controller, context) => controller.RemoveExpiredTokensWhenDue(context));
-            DecideWhileTrue(static (controller, _) => controller.Migration.FinalizeWhenDue(controller.Image));
+        }
+
+        DoDuties();
+    }
+
+    /// <summary>Makes the decisions that nobody asks for. If there are more, the requests that have arrived meanwhile come first.</summary>
+    private void DoDuties()
+    {
+        _areDutiesQueued = HasMoreAfter(static (controller, context) => controller.FenceStaleBroker(context))
+            || HasMoreAfter(static (controller, context) => controller.Sickness.Review(controller.Image, context))
+            || HasMoreAfter(static (controller, context) => controller.ElectLeadersWhenDue(context))
+            || HasMoreAfter(static (controller, context) => controller.RemoveExpiredTokensWhenDue(context))
+            || HasMoreAfter(static (controller, _) => controller.Migration.FinalizeWhenDue(controller.Image));
+        if (_areDutiesQueued)
+        {
+            Post(DoDuties);
+        }
+        else
+        {
             TickAtEndOfSession();
         }
     }
@@ -380,29 +421,25 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
         long now = _time.MonotonicMs;
         if (_term is not null && _controller.NextSessionEndMs(now) - now is { } left && left < _options.TickIntervalMs)
         {
-            _timer?.Change(TimeSpan.FromMilliseconds(left), TimeSpan.FromMilliseconds(_options.TickIntervalMs));
+            _timer?.Change(TimeSpan.FromMilliseconds(Math.Max(left, 0)), TimeSpan.FromMilliseconds(_options.TickIntervalMs));
         }
     }
 
-    /// <summary>Repeats a decision until its reply is false, or it fails. Each sees the outcome of the previous one.</summary>
-    private void DecideWhileTrue(Func<Controller, ControllerContext, ControllerResult<bool>> decide)
+    /// <summary>Makes a decision. Returns true if its records were appended, and its reply asks for another.</summary>
+    private bool HasMoreAfter(Func<Controller, ControllerContext, ControllerResult<bool>> decide)
     {
-        bool again = true;
-        while (again && _term is { IsActive: true } term)
-        {
-            again = false;
-            bool isAppended = term.Decide(new ControllerWork<bool>(
-                (controller, context) =>
-                {
-                    ControllerResult<bool> result = decide(controller, context);
-                    again = result.Reply;
-                    return result;
-                },
-                _options.Threads));
-            again &= isAppended;
-        }
+        bool hasMore = false;
+        var work = new ControllerWork<bool>(
+            (controller, context) =>
+            {
+                ControllerResult<bool> result = decide(controller, context);
+                hasMore = result.Reply;
+                return result;
+            },
+            _options.Threads);
+        return _term is { IsActive: true } term && term.Decide(work) && hasMore;
     }
 
     /// <summary>A decision for the active controller, or something else to do on the loop.</summary>
-    private readonly record struct Work(ControllerWork? Decision, Action? Action, Completion? Waiter = null);
+    private readonly record struct Work(long QueuedMs, ControllerWork? Decision, Action? Action, Completion? Waiter = null);
 }

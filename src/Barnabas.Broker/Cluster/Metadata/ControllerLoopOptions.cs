@@ -31,6 +31,9 @@ public sealed record ControllerLoopOptions
     /// <summary>Hands the quorum's leadership to another voter, without waiting.</summary>
     internal Action? Resign { get; init; }
 
+    /// <summary>The lock of the <see cref="QuorumLoop"/>, which a <see cref="GatedLogger"/> shares.</summary>
+    internal Lock QuorumGate { get; init; } = new();
+
     /// <summary>Runs the loop.</summary>
     internal Threads Threads { get; init; } = Threads.System;
 }

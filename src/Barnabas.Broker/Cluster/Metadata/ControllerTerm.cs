@@ -1,15 +1,17 @@
 using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Network.Brokers;
 using Barnabas.Raft;
 using Barnabas.Raft.Quorum;
+using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>
 /// One term of this node as the active controller: makes decisions and appends their records, and replies once these are committed. Decisions build on each other
-/// before they are committed, so the whole state is dropped at the end of the term. Owned by the quorum loop.
+/// before they are committed, so the whole state is dropped at the end of the term. Owned by the controller loop.
 /// </summary>
 internal sealed class ControllerTerm
 {
@@ -19,17 +21,18 @@ internal sealed class ControllerTerm
     private readonly IQuorum _quorum;
     private readonly Controller _controller;
     private readonly MetadataFollower _metadata;
+    private readonly Threads _threads;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly int _epoch;
     private readonly Queue<Pending> _pending = new();
-    private Exception? _end;
 
-    public ControllerTerm(IQuorum quorum, Controller controller, MetadataFollower metadata, TimeProvider time, ILogger logger)
+    public ControllerTerm(IQuorum quorum, Controller controller, MetadataFollower metadata, Threads threads, TimeProvider time, ILogger logger)
     {
         _quorum = quorum;
         _controller = controller;
         _metadata = metadata;
+        _threads = threads;
         _time = time;
         _logger = logger;
         _epoch = quorum.Leader.Epoch;
@@ -55,6 +58,7 @@ internal sealed class ControllerTerm
         {
             var context = new ControllerContext(now, _quorum.NextOffset) { MonotonicMs = _time.MonotonicMs, AwaitsCommit = true };
             IReadOnlyList<VersionedRecord> records = work.Decide(_controller, context);
+            _threads.Charge(records.Count);
             batches = work.IsAtomic || records.Count <= MaxRecordsPerBatch ? [[.. records]] : [.. records.Chunk(MaxRecordsPerBatch)];
         });
         for (int i = 0; isDecided && i < batches.Length; i++)
@@ -62,24 +66,26 @@ internal sealed class ControllerTerm
             VersionedRecord[] batch = batches[i];
             long offset = _quorum.NextOffset;
             long bytes = 0;
+            MetadataChange? change = null;
             if (batch.Length > 0)
             {
-                if (!Succeeds(work, () => bytes = Append(batch)))
+                if (!Succeeds(work, () => (offset, bytes) = Append(batch)))
                 {
                     return false;
                 }
 
-                // The append may be how the quorum finds out that its leadership is over, after a long pause for example.
-                if (_end is not null)
+                if (offset < 0)
                 {
-                    work.Fail(_end);
+                    // The quorum has moved on during the decision, which fails with the others at the end of the term.
+                    _pending.Enqueue(new Pending(long.MaxValue, [], now, 0, null, work));
                     return false;
                 }
 
-                _controller.Replay(batch, offset, _epoch, now);
+                change = _controller.Replay(batch, offset, _epoch, now);
+                _threads.Charge(batch.Length);
             }
 
-            _pending.Enqueue(new Pending(offset, batch, now, bytes, i == batches.Length - 1 ? work : null));
+            _pending.Enqueue(new Pending(offset, batch, now, bytes, change, i == batches.Length - 1 ? work : null));
         }
 
         return isDecided;
@@ -91,7 +97,7 @@ internal sealed class ControllerTerm
         while (_pending.TryPeek(out Pending pending) && pending.Offset + pending.Records.Count <= committedOffset)
         {
             _pending.Dequeue();
-            if (pending.Records.Count > 0)
+            if (pending.Records.Count > 0 && !_metadata.TryAdopt(pending.Change, pending.Bytes))
             {
                 _metadata.Replay(pending.Records, pending.Offset, _epoch, pending.Timestamp, pending.Bytes);
             }
@@ -106,7 +112,6 @@ internal sealed class ControllerTerm
     /// <summary>Fails the decisions that are not committed. A later controller may still commit their records.</summary>
     public void End(Exception reason)
     {
-        _end = reason;
         while (_pending.TryDequeue(out Pending pending))
         {
             pending.Work?.Fail(reason);
@@ -135,13 +140,15 @@ internal sealed class ControllerTerm
         }
     }
 
-    private long Append(VersionedRecord[] batch)
+    /// <summary>The offset is negative if <see cref="QuorumLoop.Append"/> has refused the batch.</summary>
+    private (long Offset, long Bytes) Append(VersionedRecord[] batch)
     {
         ReadOnlyMemory<byte>[] values = Array.ConvertAll(batch, static record => (ReadOnlyMemory<byte>)MetadataRecordCodec.Encode(record));
-        _quorum.Append(values);
-        return values.Sum(static value => (long)value.Length);
+        long lastOffset = _quorum.Append(values);
+        return (lastOffset - batch.Length + 1, values.Sum(static value => (long)value.Length));
     }
 
     /// <summary>A batch, and the decision that it completes; the decision is null if more of its batches follow.</summary>
-    private readonly record struct Pending(long Offset, IReadOnlyList<VersionedRecord> Records, long Timestamp, long Bytes, ControllerWork? Work);
+    private readonly record struct Pending(
+        long Offset, IReadOnlyList<VersionedRecord> Records, long Timestamp, long Bytes, MetadataChange? Change, ControllerWork? Work);
 }

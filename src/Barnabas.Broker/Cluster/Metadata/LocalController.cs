@@ -13,7 +13,7 @@ using Barnabas.Raft;
 
 namespace Barnabas.Broker.Metadata;
 
-/// <summary>The active controller of a node that is its own controller: every call becomes a decision on the quorum loop. Thread-safe.</summary>
+/// <summary>The active controller of a node that is its own controller: every call becomes a decision on the controller loop. Thread-safe.</summary>
 internal sealed class LocalController(IDecisionLoop loop) : IClusterController
 {
     private const int ReportPollMs = 100;

@@ -3,7 +3,7 @@ using Barnabas.Metadata.Records;
 
 namespace Barnabas.Broker.Metadata;
 
-/// <summary>A decision that the quorum loop submits on its own behalf. Both callbacks run on the loop.</summary>
+/// <summary>A decision that the controller loop submits on its own behalf. Both callbacks run on the loop.</summary>
 /// <param name="decide">Returns the records to append.</param>
 /// <param name="completed">Called when they are committed and published.</param>
 /// <param name="failed">Called if they were not.</param>

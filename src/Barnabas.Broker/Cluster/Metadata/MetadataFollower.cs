@@ -13,7 +13,7 @@ namespace Barnabas.Broker.Metadata;
 
 /// <summary>
 /// Follows the committed metadata on every node: replays the metadata log, publishes each new image, and writes snapshots. <see cref="Image"/> is thread-safe;
-/// everything else belongs to the quorum loop.
+/// everything else belongs to the controller loop.
 /// </summary>
 internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum quorum, Action<Action> post, TimeProvider time, ILogger logger)
 {
@@ -50,6 +50,7 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     public void Load(Snapshot snapshot)
     {
         _replay.Load(snapshot.Records, new MetadataProvenance(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Timestamp));
+        options.Threads.Charge(snapshot.Records.Count);
         _bytesSinceSnapshot = 0;
         if (IsPublishing)
         {
@@ -78,6 +79,24 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     {
         _bytesSinceSnapshot += bytes;
         _replay.ReplayMerged(records, baseOffset, epoch, timestamp, Publish);
+        options.Threads.Charge(records.Count);
+    }
+
+    /// <summary>
+    /// Publishes a committed change that this node's controller has already worked out, so that both share one image. Returns false
+    /// if its records have to be replayed instead, as after a transaction of several batches.
+    /// </summary>
+    public bool TryAdopt(MetadataChange? change, long bytes)
+    {
+        if (change is not { Delta.IsEmpty: false } known || _replay.InTransaction || !ReferenceEquals(known.Delta.Image, _replay.Image))
+        {
+            return false;
+        }
+
+        _bytesSinceSnapshot += bytes;
+        _replay.Reset(known.Image);
+        Publish(known);
+        return true;
     }
 
     /// <summary>Publishes everything that is committed as one change from the empty image, and every later change as it happens.</summary>

@@ -3,7 +3,7 @@ using Barnabas.Raft.Quorum;
 
 namespace Barnabas.Broker.Metadata;
 
-/// <summary>Decides whether the active controller should make way because its node is sick. A pure state machine, owned by the quorum loop.</summary>
+/// <summary>Decides whether the active controller should make way because its node is sick. A pure state machine, owned by the controller loop.</summary>
 internal sealed class Resignation(int nodeId, bool isBroker)
 {
     public const int SlowFlushMs = 100;

@@ -71,21 +71,23 @@ internal sealed class QuorumMetadata : INodeMetadata
             RetentionBytes = configuration.MetadataMaxRetentionBytes,
             RetentionMs = configuration.MetadataMaxRetentionMs,
         };
-        _member = new(options, current, links, node, log, action => Loop!.Post(action), new Random(random.Next()));
+        _member = new(options, current, links, node, log, action => Loop!.PostToQuorum(action), new Random(random.Next()));
+        var gate = new Lock();
         var controller = new Controller(
-            ControllerConfiguration.Of(configuration, identity, logs, _logger) with
+            ControllerConfiguration.Of(configuration, identity, logs, new GatedLogger(_logger, gate)) with
             {
                 QuorumNodeIds = voters,
                 LocalIncarnation = incarnation,
                 BypassesSickBrokers = () => current.Value.Get(ReplicationConfigs.SickBrokersBypassEnable),
             },
-            new ControllerConfigValidator(configuration) { Logger = options.Logging.CreateLogger<Controller>() },
+            new ControllerConfigValidator(configuration) { Logger = new GatedLogger(options.Logging.CreateLogger<Controller>(), gate) },
             random);
         _registration = Registration.OfController(configuration, identity, random);
         Loop = new(
             new()
             {
                 Threads = options.Threads,
+                QuorumGate = gate,
                 Bootstrap = bootstrap,
                 WhyNotActive = image => (image.IsEmpty ? node.BootstrapRefusal : null) ?? OpenControllerPorts.WhyRefused(configuration, image),
                 Registration = _registration,

@@ -28,7 +28,7 @@ internal sealed partial class LeaderWait(BrokerConfiguration configuration, Quor
     public async Task UntilAsync(Task started)
     {
         ITimer? timer = null;
-        // Counted on the quorum loop, and only one step at a time, so that no steps pile up behind the replay of the log.
+        // Counted on the controller loop, and only one step at a time, so that no steps pile up behind the replay of the log.
         timer = time.CreateTimer(_ => post(() => Count(started, timer!)), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         using (timer)
         {

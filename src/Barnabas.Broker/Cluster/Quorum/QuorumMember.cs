@@ -21,6 +21,9 @@ namespace Barnabas.Broker.Quorum;
 /// </summary>
 internal sealed partial class QuorumMember : IAsyncDisposable
 {
+    /// <summary>Small, because a voter's fetch may wait behind one of every broker.</summary>
+    private const int MaxFetchBytes = 1024 * 1024;
+
     private static readonly TimeSpan ResignTimeout = TimeSpan.FromSeconds(1);
 
     private readonly QuorumLinks _quorumLinks;
@@ -88,6 +91,7 @@ internal sealed partial class QuorumMember : IAsyncDisposable
                 Threads = options.Threads,
                 Random = new Random(random.Next()),
                 Times = configuration.QuorumTimes,
+                MaxFetchBytes = MaxFetchBytes,
                 SavesMembership = true,
                 FollowsRollback = true,
                 OnSeveralVoters = configuration is { IsBroker: true, QuorumVoters.Count: 0 } && !options.HasManagedQuorum

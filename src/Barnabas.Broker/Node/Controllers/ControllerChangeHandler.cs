@@ -28,7 +28,7 @@ internal abstract class ControllerChangeHandler<TRequest, TResponse>(IClusterCon
         }
     }
 
-    /// <summary>Runs on the quorum loop, if this node is the active controller.</summary>
+    /// <summary>Runs on the controller loop, if this node is the active controller.</summary>
     protected abstract ControllerResult<TResponse> Decide(RequestContext context, TRequest request, Controller controller, long nowMs);
 
     /// <summary>Whether an image reflects the active controller's response. Rejected parts count as applied.</summary>

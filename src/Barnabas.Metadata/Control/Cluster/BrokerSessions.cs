@@ -12,6 +12,9 @@ internal sealed class BrokerSessions(long timeoutMs)
     /// <summary>The brokers that are waiting for the response to a heartbeat, and the offset up to which the log has to be committed first.</summary>
     private readonly Dictionary<int, long> _waiting = [];
 
+    /// <summary>Heartbeats that have arrived since this time may still wait for the controller, so no later time counts as silence.</summary>
+    public long HeardUntilMs { private get; set; } = long.MaxValue;
+
     public void Touch(int brokerId, long nowMs, long metadataOffset = -1) => _sessions[brokerId] = new Session(nowMs, metadataOffset);
 
     /// <summary>Keeps a session valid until its heartbeat is answered, because the broker sends no other before that.</summary>
@@ -58,15 +61,22 @@ internal sealed class BrokerSessions(long timeoutMs)
 
     public long ControlledShutdownOffset(int brokerId) => _controlledShutdownOffsets.GetValueOrDefault(brokerId, -1);
 
-    public bool IsValid(int brokerId, long nowMs) =>
-        _waiting.ContainsKey(brokerId) || (_sessions.TryGetValue(brokerId, out Session session) && nowMs - session.LastContactMs < timeoutMs);
+    public bool IsValid(int brokerId, long nowMs) => SilenceMs(brokerId, nowMs) < timeoutMs;
 
     /// <summary>For how long the broker could have sent its next heartbeat; very long if it has no session.</summary>
-    public long SilenceMs(int brokerId, long nowMs) =>
-        _waiting.ContainsKey(brokerId) ? 0 : _sessions.TryGetValue(brokerId, out Session session) ? nowMs - session.LastContactMs : long.MaxValue;
+    public long SilenceMs(int brokerId, long nowMs)
+    {
+        if (_waiting.ContainsKey(brokerId))
+        {
+            return 0;
+        }
 
-    /// <summary>When the next session expires unless its broker sends a heartbeat; null if no session is valid.</summary>
-    public long? NextEndMs(long nowMs) => _sessions.Values.Select(session => (long?)session.LastContactMs + timeoutMs).Where(end => end > nowMs).Min();
+        return _sessions.TryGetValue(brokerId, out Session session) ? Math.Min(nowMs, HeardUntilMs) - session.LastContactMs : long.MaxValue;
+    }
+
+    /// <summary>When the next valid session expires unless its broker has sent a heartbeat, which may be in the past; null if there is none.</summary>
+    public long? NextEndMs(long nowMs) =>
+        _sessions.Values.Select(session => (long?)session.LastContactMs + timeoutMs).Where(end => end > Math.Min(nowMs, HeardUntilMs)).Min();
 
     /// <summary>How far the broker has reported reading the metadata log, or -1 if it has not reported yet.</summary>
     public long MetadataOffset(int brokerId) => _sessions.TryGetValue(brokerId, out Session session) ? session.MetadataOffset : -1;
