@@ -213,7 +213,10 @@ internal sealed class RecordAppender(ProducerOptions options, ClusterClient clus
         int size = RecordAccumulator.SizeAlone(record);
         if (size > options.MaxRequestSize && !record.IgnoresMaxRequestSize)
         {
-            throw new KafkaException(ErrorCode.MessageTooLarge, $"The record takes {size} bytes, more than max.request.size, which is {options.MaxRequestSize}.");
+            throw new KafkaException(
+                ErrorCode.MessageTooLarge,
+                $"The record takes {size} bytes, more than max.request.size, which is {options.MaxRequestSize}. "
+                + "Raise that setting, and also the topic's max.message.bytes.");
         }
 
         if (size > options.BufferMemory)

@@ -88,7 +88,9 @@ public abstract class ProducerSuite(TargetCluster target) : ClusterSuite(target)
         string topic = await CreateTopicAsync("small", 1, ("max.message.bytes", "2000"));
         await using var producer = Producer<string, string>(new() { LingerMs = 50 });
         var sends = new[] { 10, 5000, 1000, 1000, 1000 }.Select(size => producer.SendAsync(new(topic, "k", new string('x', size)), Token)).ToArray();
-        Assert.Equal(ErrorCode.MessageTooLarge, (await Assert.ThrowsAnyAsync<KafkaException>(() => sends[1])).Code);
+        var refusal = await Assert.ThrowsAnyAsync<KafkaException>(() => sends[1]);
+        Assert.Equal(ErrorCode.MessageTooLarge, refusal.Code);
+        Assert.Matches(@"max\.message\.bytes.*max\.request\.size", refusal.Message);
         long[] offsets = [.. (await Task.WhenAll(sends[0], sends[2], sends[3], sends[4])).Select(static place => place.Offset)];
         Assert.Equal(offsets.Order(), offsets);
         Assert.Equal(4, offsets.Distinct().Count());

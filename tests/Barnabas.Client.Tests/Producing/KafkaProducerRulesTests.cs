@@ -57,6 +57,8 @@ public sealed class KafkaProducerRulesTests
 
         var refused = await Assert.ThrowsAsync<KafkaException>(() => sends[100].WaitAsync(Bound));
         Assert.Equal(ErrorCode.MessageTooLarge, refused.Code);
+        var unsent = await Assert.ThrowsAsync<KafkaException>(() => producer.SendAsync(new("small", null, new string('x', 2 << 20))));
+        Assert.Matches(@"max\.request\.size.*max\.message\.bytes", unsent.Message);
         sends.RemoveAt(100);
         RecordMetadata[] places = await Task.WhenAll(sends).WaitAsync(Bound);
         Assert.Equal(Enumerable.Range(0, 199).Select(static i => (long)i), places.Select(static place => place.Offset));

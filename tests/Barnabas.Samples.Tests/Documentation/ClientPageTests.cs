@@ -50,7 +50,7 @@ public sealed class ClientPageTests
     [InlineData(1, "README.md")]
     [InlineData(1, "docs/develop/event-types.md")]
     [InlineData(2, "docs/develop/hosting.md", "docs/develop/retries.md")]
-    [InlineData(6, "docs/develop/client.md", "docs/develop/producing.md", "docs/develop/consuming.md", "docs/develop/admin.md")]
+    [InlineData(8, "docs/develop/client.md", "docs/develop/producing.md", "docs/develop/consuming.md", "docs/develop/admin.md", "docs/develop/topics.md")]
     [InlineData(9, "docs/develop/testing.md", "docs/develop/testing-failures.md")]
     [InlineData(1, "docs/develop/queues.md")]
     public async Task Code_of_the_guide_prints_what_stands_under_it(int fewestOutputs, params string[] pages)

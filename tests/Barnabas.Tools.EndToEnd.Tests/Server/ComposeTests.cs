@@ -93,7 +93,7 @@ public sealed class ComposeTests : IAsyncDisposable
 
     [Fact]
     public void The_manual_shows_the_file_with_the_application() =>
-        Assert.Contains(Repository.Read("packaging/compose/application.yaml"), Repository.Read("docs/operate/containers.md"));
+        Assert.Contains(Repository.Read("packaging/compose/application.yaml"), Repository.Read("docs/operate/compose.md"));
 
     [Theory]
     [InlineData("application.yaml")]

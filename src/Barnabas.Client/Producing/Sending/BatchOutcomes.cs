@@ -131,7 +131,12 @@ internal sealed class BatchOutcomes(SenderSettings settings, RecordAccumulator a
     {
         string reason = string.IsNullOrEmpty(answer.Message) ? ErrorTable.Get(answer.Error).Message : answer.Message;
         string causes = settings.IsTransactional ? TransactionErrors.CausesOf(answer.Error, settings.TransactionTimeoutMs) : "";
-        return new(answer.Error, $"{batch.Queue.Partition}: {reason}{causes}");
+
+        // Brokers name no setting in this error.
+        string remedy = answer.Error == ErrorCode.MessageTooLarge
+            ? " Check the topic's max.message.bytes, which must allow the record as well as the producer's max.request.size."
+            : "";
+        return new(answer.Error, $"{batch.Queue.Partition}: {reason}{causes}{remedy}");
     }
 
     private bool IsWritten(ErrorCode error) => error == ErrorCode.None || (error == ErrorCode.DuplicateSequenceNumber && settings.IsIdempotent);
