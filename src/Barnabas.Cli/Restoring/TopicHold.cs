@@ -26,10 +26,10 @@ internal sealed class TopicHold(RestoreSite site, TopicState topic, RestoreMark 
 
     public RestoreMark Mark { get; } = plan with { Holder = site.Run.Context.Random.Next() };
 
-    /// <summary>Holds until any run changes the topic's mark.</summary>
+    /// <summary>Met until any run changes the topic's mark.</summary>
     public TopicCondition AsSeen => new() { TopicId = topic.Topic.Id, Mark = topic.Topic.Settings.GetValueOrDefault(MirrorSetting.Key, "") };
 
-    /// <summary>Holds while this run has the topic.</summary>
+    /// <summary>Met while this run holds the topic.</summary>
     public TopicCondition AsHeld => new() { TopicId = topic.Topic.Id, Mark = $"{Mark}" };
 
     /// <summary>Returns the ends of the partitions, once their leaders refuse producers and have committed all records.</summary>

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using Barnabas.Client;
+using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Producing;
 using Librd = Confluent.Kafka;
@@ -47,10 +49,7 @@ public sealed class UndoProducerTests(ITestOutputHelper output)
                 new[] { RunOursAsync(cluster.Bootstrap, $"ours-{kind}"), RunLibrdkafkaAsync(cluster.Bootstrap, $"librdkafka-{kind}") }));
             Assert.Equal("ready", await jvm.StandardOutput.ReadLineAsync().WaitAsync(Bound));
             await cluster.UntilAsync("the first records", () => Task.FromResult(Volatile.Read(ref _ready) == 2 * Kinds.Length));
-            await cluster.UntilAsync("a restore point with them", async () =>
-                (await RunAsync(cluster, $"restore --topic {Topic} --as copy --dry-run")).Out.Split("offsets 0 to 11").Length > Partitions);
-            (await cluster.Admin.DeleteRecordsAsync(Enumerable.Range(0, Partitions)
-                .ToDictionary(static index => new Client.TopicPartition(Topic, index), static _ => -1L))).EnsureSuccess();
+            await EmptyAsync(cluster);
 
             await jvm.StandardInput.WriteLineAsync();
             _begun.SetResult();
@@ -72,6 +71,19 @@ public sealed class UndoProducerTests(ITestOutputHelper output)
 
         var restored = (await cluster.Admin.DescribeTopicsAsync([Topic]))[Topic].Value.Partitions;
         Assert.Equal(["3,1,2", "3,2,1", "2,3,1"], restored.Select(static one => string.Join(',', one.Replicas.Select(static node => node.Id))));
+    }
+
+    /// <summary>The mistake, made once the backup has all records.</summary>
+    private static async Task EmptyAsync(CrashingCluster cluster)
+    {
+        var latest = Enumerable.Range(0, Partitions).ToDictionary(static index => new TopicPartition(Topic, index), static _ => OffsetSpec.Latest);
+        var ends = (await cluster.Admin.ListOffsetsAsync(latest)).EnsureSuccess().ToDictionary(static one => one.Key, static one => one.Value.Offset);
+        await cluster.UntilAsync("a restore point", async () =>
+        {
+            string preview = (await RunAsync(cluster, $"restore --topic {Topic} --as copy --dry-run")).Out;
+            return ends.All(end => preview.Contains($"{end.Key}: offsets 0 to {end.Value - 1} ", StringComparison.Ordinal));
+        });
+        (await cluster.Admin.DeleteRecordsAsync(ends)).EnsureSuccess();
     }
 
     private static Task<ToolResult> RunAsync(CrashingCluster cluster, string command) => Tool.RunAsync(
