@@ -188,8 +188,9 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
         }
 
         await choice.Confirmation.RequireAsync(Run, $"puts the earlier limits of {Name} back").ConfigureAwait(false);
-        await new TopicHold(site, present, mark).RequireUnchangedAsync().ConfigureAwait(false);
-        await site.Present.AlterAsync(earlier.All, Run.Cancellation).ConfigureAwait(false);
+        var hold = new TopicHold(site, present, mark);
+        await hold.RequireUnchangedAsync().ConfigureAwait(false);
+        await site.Present.AlterAsync(earlier.All, Run.Cancellation, hold.AsSeen).ConfigureAwait(false);
         Run.Results.Tell($"{Name} {earlier.Retention}, as before.");
 
         // Retention may have run while the question waited.
