@@ -101,8 +101,7 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
         var waiting = _bench.NewClient().RequireBrokersAsync(ClientBench.Token).AsTask();
         await _bench.Cluster.AskedAsync(ApiKey.Metadata);
 
-        // Not in one leap: the connection may still be setting its timer.
-        await Wait.UntilEndAsync(waiting, () => _bench.Time.AdvanceMs(250));
+        await _bench.Time.RunAsync(waiting, TimeSpan.FromSeconds(31));
         Assert.True(_bench.Cluster.Count(ApiKey.Metadata) > 1);
         Assert.True(_bench.Time.Elapsed >= TimeSpan.FromSeconds(30));
     }

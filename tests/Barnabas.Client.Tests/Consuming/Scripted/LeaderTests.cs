@@ -94,11 +94,11 @@ public sealed class LeaderTests : ScriptedConsumers
         var outOfRange = FakeReply.Change<FetchResponse>(static response => response.Responses[0].Partitions[0].ErrorCode = ErrorCode.OffsetOutOfRange);
         Cluster.Broker(1).Next(ApiKey.Fetch, RedirectTo(2));
         Cluster.Broker(2).Next(ApiKey.Fetch, FakeReply.When(expired.Task, outOfRange));
-        await using var consumer = Reader();
+        await using var consumer = Reader(static options => options with { MetadataMaxAgeMs = 5000 });
         consumer.Seek(T0, 0);
         await Time.RunAsync(Cluster.Broker(2).AskedAsync(ApiKey.Fetch));
 
-        Time.AdvanceMs(Options().MetadataMaxAgeMs);
+        Time.AdvanceMs(5000);
         expired.SetResult();
 
         Assert.Equal(["a"], await ReadAsync(consumer, 1));

@@ -40,19 +40,10 @@ public sealed class MembershipTests : ScriptedConsumers
     {
         Write(Partition, "a");
         var log = new RebalanceLog();
-
-        // The odd 2 ms keep the timer of the interval itself out of the range that the loop waits for.
-        await using var consumer = Member(protocol, log, static options => options with { MaxPollIntervalMs = 60_002, FetchMaxWaitMs = 3600_000 });
+        await using var consumer = Member(protocol, log, static options => options with { MaxPollIntervalMs = 60_000, FetchMaxWaitMs = 3600_000 });
         await ReadAsync(consumer, 1);
 
-        var poll = consumer.PollAsync(TimeSpan.FromSeconds(200), TestContext.Current.CancellationToken).AsTask();
-        for (int i = 0; i < 10; i++)
-        {
-            // It looks three times within the interval.
-            await Time.PassAsync(TimeSpan.FromSeconds(19), TimeSpan.FromSeconds(20));
-        }
-
-        Assert.Empty(await poll.WaitAsync(Bound, TestContext.Current.CancellationToken));
+        Assert.Empty(await PollAsync(consumer, TimeSpan.FromSeconds(200), longestStep: TimeSpan.FromSeconds(20)));
 
         Assert.Equal(["assigned t-0"], log.Told);
         Assert.Equal(0, Cluster.Count(ApiKey.LeaveGroup));
