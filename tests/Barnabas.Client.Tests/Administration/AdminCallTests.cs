@@ -357,6 +357,43 @@ public sealed class AdminCallTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Settings_of_many_topics_are_read_in_several_requests()
+    {
+        ConfigResource[] topics = [.. Enumerable.Range(0, 2500).Select(static number => ConfigResource.Topic($"t{number}"))];
+        List<int> sizes = [];
+        _cluster.On<DescribeConfigsRequest>(request =>
+        {
+            sizes.Add(request.Resources.Count);
+            var response = new DescribeConfigsResponse();
+            request.Resources.ForEach(one => response.Results.Add(new() { ResourceType = one.ResourceType, ResourceName = one.ResourceName }));
+            return response;
+        });
+
+        var settings = await _time.RunAsync(_admin.DescribeConfigsAsync(topics, cancellation: Token));
+
+        Assert.All(topics, topic => Assert.True(settings[topic].IsSuccess));
+        Assert.Equal([1000, 1000, 500], sizes);
+    }
+
+    [Fact]
+    public async Task Moves_of_very_many_partitions_are_picked_from_the_list_of_all()
+    {
+        TopicPartition[] partitions = [.. Enumerable.Range(0, 20_000).Select(static index => new TopicPartition("a", index))];
+        _cluster.On<ListPartitionReassignmentsRequest>(static request => new ListPartitionReassignmentsResponse
+        {
+            Topics = request.Topics is not null ? [] :
+            [
+                new() { Name = "a", Partitions = [new() { PartitionIndex = 7 }] },
+                new() { Name = "b", Partitions = [new() { PartitionIndex = 7 }] },
+            ],
+        });
+
+        var moves = await _time.RunAsync(_admin.ListPartitionReassignmentsAsync(partitions, cancellation: Token));
+
+        Assert.Equal([new TopicPartition("a", 7)], moves.Keys);
+    }
+
+    [Fact]
     public async Task Topic_on_a_broker_that_has_just_joined_is_described_with_its_address_and_rack()
     {
         await _time.RunAsync(_admin.ListTopicsAsync(cancellation: Token));

@@ -12,6 +12,9 @@ internal sealed class ConfigCalls(CallRunner runner)
     private const short FirstWithSources = 1;
     private const short FirstWithDocumentation = 3;
 
+    /// <summary>Each topic has dozens of settings, and the broker needs memory for the whole response.</summary>
+    private const int MaxResourcesPerRequest = 1000;
+
     private BrokerPlacement<ConfigResource> Placement => new(runner.Cluster, static resource => resource.BrokerId);
 
     /// <summary>Among controllers, the active one changes the configurations of brokers like all others.</summary>
@@ -21,23 +24,9 @@ internal sealed class ConfigCalls(CallRunner runner)
     public Task<Outcomes<ConfigResource, ConfigDescription>> DescribeAsync(IEnumerable<ConfigResource> resources, DescribeConfigsOptions options, CancellationToken cancellation) => runner.RunAsync(
         new KeyedCall<ConfigResource, ConfigDescription>("describeConfigs", Placement, async ask =>
         {
-            using var answer = await ask.SendAsync(ApiKey.DescribeConfigs, version => new DescribeConfigsRequest
+            foreach (ConfigResource[] some in ask.Keys.Chunk(MaxResourcesPerRequest))
             {
-                IncludeSynonyms = options.IncludeSynonyms && version >= FirstWithSources,
-                IncludeDocumentation = options.IncludeDocumentation && version >= FirstWithDocumentation,
-                Resources = [.. ask.Keys.Select(static resource => new DescribeConfigsRequest.DescribeConfigsResource { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, ConfigurationKeys = null })],
-            }).ConfigureAwait(false);
-            foreach (var result in answer.Response.Results)
-            {
-                var resource = new ConfigResource((ConfigResourceType)result.ResourceType, result.ResourceName);
-                if (result.ErrorCode == ErrorCode.None)
-                {
-                    ask.Set(resource, new(result.Configs.Select(config => EntryOf(resource.Type, config, answer.Version)).ToImmutableSortedDictionary(static entry => entry.Name, static entry => entry, StringComparer.Ordinal)));
-                }
-                else
-                {
-                    ask.Fail(resource, result.ErrorCode, result.ErrorMessage);
-                }
+                await DescribeAsync(ask, some, options).ConfigureAwait(false);
             }
         }),
         resources,
@@ -112,6 +101,28 @@ internal sealed class ConfigCalls(CallRunner runner)
         }),
         options,
         cancellation);
+
+    private static async Task DescribeAsync(Ask<ConfigResource, ConfigDescription> ask, ConfigResource[] resources, DescribeConfigsOptions options)
+    {
+        using var answer = await ask.SendAsync(ApiKey.DescribeConfigs, version => new DescribeConfigsRequest
+        {
+            IncludeSynonyms = options.IncludeSynonyms && version >= FirstWithSources,
+            IncludeDocumentation = options.IncludeDocumentation && version >= FirstWithDocumentation,
+            Resources = [.. resources.Select(static resource => new DescribeConfigsRequest.DescribeConfigsResource { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, ConfigurationKeys = null })],
+        }).ConfigureAwait(false);
+        foreach (var result in answer.Response.Results)
+        {
+            var resource = new ConfigResource((ConfigResourceType)result.ResourceType, result.ResourceName);
+            if (result.ErrorCode == ErrorCode.None)
+            {
+                ask.Set(resource, new(result.Configs.Select(config => EntryOf(resource.Type, config, answer.Version)).ToImmutableSortedDictionary(static entry => entry.Name, static entry => entry, StringComparer.Ordinal)));
+            }
+            else
+            {
+                ask.Fail(resource, result.ErrorCode, result.ErrorMessage);
+            }
+        }
+    }
 
     private static void Take(Ask<ConfigResource, Done> ask, sbyte type, string name, ErrorCode error, string? message)
     {

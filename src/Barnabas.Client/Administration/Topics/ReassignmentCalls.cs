@@ -8,6 +8,9 @@ namespace Barnabas.Client.Administration.Topics;
 /// <summary>Calls that move replicas and leaders. Thread-safe.</summary>
 internal sealed class ReassignmentCalls(CallRunner runner)
 {
+    /// <summary>Beyond this, listing all moves is cheaper, and a request with all names may be too large for the broker.</summary>
+    private const int MaxNamedPartitions = 10_000;
+
     /// <summary>Elects leaders for these partitions. If none are named, it does so wherever one is needed and returns those outcomes.</summary>
     public async Task<Outcomes<TopicPartition, Done>> ElectAsync(ElectionType type, IReadOnlyCollection<TopicPartition>? partitions, CallOptions? options, CancellationToken cancellation)
     {
@@ -66,16 +69,19 @@ internal sealed class ReassignmentCalls(CallRunner runner)
     public Task<ImmutableDictionary<TopicPartition, PartitionReassignment>> ListAsync(IReadOnlyCollection<TopicPartition>? partitions, CallOptions? options, CancellationToken cancellation) => runner.RunAsync(
         new KeyedCall<int, ImmutableDictionary<TopicPartition, PartitionReassignment>>("listPartitionReassignments", new ControllerPlacement<int>(runner.Cluster), async ask =>
         {
+            HashSet<TopicPartition>? wanted = partitions?.Count > MaxNamedPartitions ? [.. partitions] : null;
+            var named = wanted is null ? partitions : null;
             var response = await ask.SendAsync(new ListPartitionReassignmentsRequest
             {
                 TimeoutMs = ask.TimeoutMs,
-                Topics = partitions?.GroupBy(static key => key.Topic).Select(static topic => new ListPartitionReassignmentsRequest.ListPartitionReassignmentsTopics { Name = topic.Key, PartitionIndexes = [.. topic.Select(static key => key.Partition)] }).ToList(),
+                Topics = named?.GroupBy(static key => key.Topic).Select(static topic => new ListPartitionReassignmentsRequest.ListPartitionReassignmentsTopics { Name = topic.Key, PartitionIndexes = [.. topic.Select(static key => key.Partition)] }).ToList(),
             }).ConfigureAwait(false);
             ask.ThrowIf(response.ErrorCode, response.ErrorMessage);
             ask.Set(0, response.Topics
                 .SelectMany(static topic => topic.Partitions.Select(partition => KeyValuePair.Create(
                     new TopicPartition(topic.Name, partition.PartitionIndex),
                     new PartitionReassignment([.. partition.Replicas], [.. partition.AddingReplicas], [.. partition.RemovingReplicas]))))
+                .Where(move => wanted?.Contains(move.Key) != false)
                 .ToImmutableDictionary());
         }),
         options,

@@ -44,7 +44,9 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
         var response = new ListPartitionReassignmentsResponse { ErrorMessage = null };
         IEnumerable<(TopicImage? Topic, IEnumerable<int> Partitions)> asked = request.Topics is { } topics
             ? topics.Select(topic => (image.Topics.Find(topic.Name), topic.PartitionIndexes.AsEnumerable()))
-            : image.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)
+            : image.Topics.ById.Values
+                .Where(static topic => topic.Partitions.Any(static partition => Reassignment.Of(partition).IsUnderWay))
+                .OrderBy(static topic => topic.Name, StringComparer.Ordinal)
                 .Select(static topic => ((TopicImage?)topic, Enumerable.Range(0, topic.Partitions.Length)));
         foreach (var (topic, indexes) in asked)
         {
