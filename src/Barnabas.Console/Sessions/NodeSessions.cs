@@ -2,6 +2,7 @@ using System.Net;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Http;
 using Barnabas.Metadata.Images;
 using Barnabas.WebConsole.Serving;
@@ -34,6 +35,13 @@ internal sealed class NodeSessions(
         }
 
         _ = ListenerFor(http);
+        if (HeapNeeds.ShortageOf(Node.Image.Topics.ById.Values, HeapNeeds.BytesPerSurveyedPartition, Node.Monitor.HeapBytes) is { } shortage)
+        {
+            throw new Refusal(
+                $"The console {shortage}. Run barnabas console --bootstrap-server on another machine, or give the node more memory.",
+                HttpStatusCode.ServiceUnavailable);
+        }
+
         return true;
     }
 

@@ -20,6 +20,8 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
     /// <summary>The configuration with which the node started.</summary>
     public BrokerConfiguration Configuration => node.Configuration;
 
+    public long HeapBytes => node.Options.HeapBytes;
+
     public NodeHistory History => node.History;
 
     public Instruments Instruments => node.Instruments;
