@@ -19,7 +19,7 @@ public sealed class SmallHeapTests
         await site.StopBrokerAsync(1);
         await site.StartBrokerAsync(1, adjust: static options => options with { HeapBytes = 1 << 20 }, settings: "barnabas.balancer.mode=auto");
 
-        await site.Log.LineAsync("The balancer needs a heap of more than 1 MiB for 1,10");
+        await site.Log.LineAsync("The balancer needs a heap of more than 2 MiB for 1,10");
         await site.Log.LineAsync("A restore point needs a heap of more than 1 MiB for 1,10");
     }
 }

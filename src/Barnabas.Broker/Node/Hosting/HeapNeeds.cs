@@ -5,12 +5,12 @@ namespace Barnabas.Broker.Hosting;
 
 /// <summary>
 /// Some features hold every partition of the cluster in one node, outside its memory budget. They refuse to run if the
-/// heap is certainly too small, because a full heap would fail the node's clients too. Stateless.
+/// heap is too small, because a full heap would fail the node's clients too. Stateless.
 /// </summary>
 internal static class HeapNeeds
 {
     /// <summary>For the console and the balancer, which hold the description and the logs of each partition.</summary>
-    public const int BytesPerSurveyedPartition = 1536;
+    public const int BytesPerSurveyedPartition = 2048;
 
     /// <summary>For a round of the backup, which holds two restore points, as objects and as JSON.</summary>
     public const int BytesPerSavedPartition = 1024;
