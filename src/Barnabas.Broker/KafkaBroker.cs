@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Changes;
 using Barnabas.Broker.Checks;
@@ -77,6 +78,8 @@ public sealed class KafkaBroker : IAsyncDisposable
     internal LocalRequests Local => _parts.Local;
 
     internal ChangeLog Changes => _parts.Node.Changes;
+
+    internal AccessAudit? Audit => _parts.Node.Audit;
 
     internal NodeChecks Checks => _parts.Node.Checks;
 

@@ -71,6 +71,12 @@ internal sealed class BrokerParts
             parts.Add(new CertificateWatch(node, tls));
         }
 
+        if (node.Audit is { } audit)
+        {
+            // Early, so that it stops after the last request.
+            parts.Add(new AuditPart(node, audit));
+        }
+
         node.Checks.AddInstant("its certificates", new CertificateCheck(tls).Run);
         var storage = parts.Add(new StoragePart(node, context));
         var stalls = parts.Add(new StalledDisks(node, context.Watch, storage.Logs));

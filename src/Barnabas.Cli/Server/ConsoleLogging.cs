@@ -1,3 +1,4 @@
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Loggers;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
@@ -11,17 +12,30 @@ namespace Barnabas.Cli.Server;
 /// </summary>
 internal sealed class ConsoleLogging : ILoggerFactory
 {
-    private readonly ConsoleLoggerProvider _console = new(new FixedOptions(), [new LogLineFormatter(TimeProvider.System)]);
+    private readonly ConsoleLoggerProvider _console = NewProvider();
+
+    /// <summary>Whoever logs waits while a provider's queue is full, so the audit must not fill the queue that requests use.</summary>
+    private readonly Lazy<ConsoleLoggerProvider> _audit = new(NewProvider);
 
     /// <summary>The levels can be changed while the broker runs.</summary>
     /// <param name="level">The root logger's level by Kafka's name, such as <c>WARN</c>; INFO if it is not a valid level.</param>
     public static ILoggerFactory Create(string? level = null) => new LoggerLevels(new ConsoleLogging(), LevelOf(level));
 
-    public ILogger CreateLogger(string categoryName) => _console.CreateLogger(categoryName);
+    public ILogger CreateLogger(string categoryName) => (categoryName == AccessAudit.Name ? _audit.Value : _console).CreateLogger(categoryName);
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The executable logs to standard output only.");
 
-    public void Dispose() => _console.Dispose();
+    public void Dispose()
+    {
+        if (_audit.IsValueCreated)
+        {
+            _audit.Value.Dispose();
+        }
+
+        _console.Dispose();
+    }
+
+    private static ConsoleLoggerProvider NewProvider() => new(new FixedOptions(), [new LogLineFormatter(TimeProvider.System)]);
 
     private static LogLevel LevelOf(string? name) => name?.ToUpperInvariant() switch
     {

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Requests;
 using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Client.Errors;
@@ -97,6 +98,8 @@ internal sealed class PartitionReader(
             throw new KafkaException(ErrorCode.ThrottlingQuotaExceeded, "Your fetch quota is used up.");
         }
 
+        // This also stands for the reads of the local log, which follow a fetch.
+        call.Audit?.Note(Right.ReadTopic, partition.Topic, isAllowed: data.ErrorCode != ErrorCode.TopicAuthorizationFailed);
         Failure.ThrowIf(data.ErrorCode, data.ErrorCode switch
         {
             ErrorCode.TopicAuthorizationFailed => $"You may not read topic {partition.Topic}.",

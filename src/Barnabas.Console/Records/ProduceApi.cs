@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Broker.Requests;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Operations.Records;
@@ -47,6 +48,7 @@ internal static class ProduceApi
             ExportRecord exact = await ExactAsync(call, record, record.CheckSchemas ? import : null, warnings);
             await using var sender = new RecordSender(ProducerOptionsOf(call.Session), import, call.Aborted);
             var place = await sender.SendAsync(exact, partition => RequireLeader(all, partition));
+            call.Audit?.Note(Right.WriteTopic, call["topic"], isAllowed: true);
             call.Session.Surveys.Outdate();
             return new Fields { ["partition"] = place.Partition, ["offset"] = place.Offset, ["warnings"] = warnings };
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Broker.Requests;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Redriving;
 using Barnabas.Protocol.Records;
@@ -67,7 +68,9 @@ internal sealed class RedriveApi
         try
         {
             await call.Memory.GrowAsync(ClientBytes, call.Aborted);
-            return await work(redrive);
+            object result = await work(redrive);
+            call.Audit?.Note(Right.ReadTopic, call["topic"], isAllowed: true);
+            return result;
         }
         catch (RecordDeserializationException unreadable)
         {

@@ -24,6 +24,9 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
     /// <summary>Calls the schema registry as this user. Null if there is no registry.</summary>
     public RegistryCall? Registry => session.Registry;
 
+    /// <summary>Null unless the node's audit is on.</summary>
+    public ConsoleAudit? Audit { get; } = http.Features.Get<ConsoleAudit>();
+
     public AdminClient Admin => session.Admin;
 
     /// <summary>Who pays for the call's memory and work: the user, or without a login the address.</summary>

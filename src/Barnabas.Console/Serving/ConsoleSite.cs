@@ -55,10 +55,12 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
         }
         catch (Exception e) when (EventStreams.HasBegun(http.Response) && StatusOf(e) is { } status)
         {
+            AuditRefusal(http, status);
             await EventStreams.SendAsync(http, "error", new Fields { ["error"] = e.Message, ["status"] = (int)status });
         }
         catch (Exception e) when (!http.Response.HasStarted && StatusOf(e) is { } status)
         {
+            AuditRefusal(http, status);
             http.Response.StatusCode = (int)status;
             await WriteAsync(http, new Fields { ["error"] = e.Message });
         }
@@ -102,6 +104,14 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
             {
                 throw new Refusal("The session has ended. Sign in again.", HttpStatusCode.Unauthorized);
             }
+        }
+    }
+
+    private void AuditRefusal(HttpContext http, HttpStatusCode status)
+    {
+        if (status == HttpStatusCode.Forbidden)
+        {
+            sessions.OnForbidden(http);
         }
     }
 

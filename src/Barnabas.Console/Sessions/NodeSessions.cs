@@ -1,5 +1,6 @@
 using System.Net;
 using Barnabas.Broker;
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Hosting;
@@ -72,10 +73,23 @@ internal sealed class NodeSessions(
     public override ApiCall BeginCall(HttpContext http)
     {
         var session = table.Require(http, ListenerFor(http));
+        if (Node.Audit is { } audit)
+        {
+            http.Features.Set(new ConsoleAudit(audit, SiteRules.PeerOf(http), session.User));
+        }
+
         var image = Node.Image;
         HostAcls.Check(image.Acls, session.User, SiteRules.PeerOf(http), image.Features.MetadataVersion.SupportsAclRanges);
         return new(http, session, Node, Node.Memory);
     }
+
+    public override void OnForbidden(HttpContext http) => broker()?.Audit?.NoteCall(
+        AccessAudit.Console,
+        SiteRules.PeerOf(http),
+        http.Features.Get<ConsoleAudit>()?.Principal,
+        http.Request.Method,
+        http.Request.Path.Value ?? "",
+        isAllowed: false);
 
     public override async ValueTask DisposeAsync()
     {

@@ -27,5 +27,10 @@ internal abstract class SessionSource : IAsyncDisposable
     /// <summary>Called again for each event of a stream, so that a stream does not outlive a session or a permission.</summary>
     public abstract ApiCall BeginCall(HttpContext http);
 
+    /// <summary>Called for a request that is forbidden, by the console or by a broker.</summary>
+    public virtual void OnForbidden(HttpContext http)
+    {
+    }
+
     public abstract ValueTask DisposeAsync();
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json.Serialization;
 using Barnabas.Broker;
+using Barnabas.Broker.Auditing;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Security;
 using Barnabas.Network.Security;
@@ -70,10 +71,12 @@ internal sealed partial class SessionTable : IAsyncDisposable
         }
         catch
         {
+            AuditLogin(SiteRules.PeerOf(http), user: null, "OpenID");
             await (session?.DisposeAsync() ?? grant.DisposeAsync());
             throw;
         }
 
+        AuditLogin(SiteRules.PeerOf(http), grant.User, "OpenID");
         var former = Find(http, listener);
         await AddAsync(http, listener, session, new CookieOptions(_cookie) { Secure = isHttps });
         await CloseAsync(other => other == former);
@@ -177,6 +180,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
                 try
                 {
                     await session.Brokers.ConnectAsync();
+                    AuditLogin(browser, credentials.User, "Password");
                     return session;
                 }
                 catch (KafkaException e)
@@ -189,6 +193,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
                 }
             }
 
+            AuditLogin(browser, user: null, "Password");
             throw new Refusal("The user name or the password is wrong.", HttpStatusCode.Unauthorized);
         }
         finally
@@ -196,6 +201,10 @@ internal sealed partial class SessionTable : IAsyncDisposable
             _logins.Release();
         }
     }
+
+    /// <summary>The user is null if the login has failed.</summary>
+    private void AuditLogin(IPAddress browser, string? user, string mechanism) => _node()?.Audit?.NoteLogin(
+        AccessAudit.Console, new IPEndPoint(browser, 0), user is null ? null : KafkaPrincipal.User(user), mechanism);
 
     private async Task KeepSweepingAsync(ILogger logger)
     {

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Hosting;
 using Microsoft.Extensions.Logging;
@@ -6,14 +7,14 @@ namespace Barnabas.Testing.Clusters;
 
 /// <summary>
 /// Lowers a broker's routine messages from Information to Debug, so that they do not bury those of the application that shares its log. The broker's start and
-/// stop, and requests that ACLs refuse, keep their level. Thread-safe.
+/// stop, requests that ACLs refuse, and the audit keep their level. Thread-safe.
 /// </summary>
 internal sealed class BriefBrokerLogging(ILoggerFactory inner) : ILoggerFactory
 {
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
     public ILogger CreateLogger(string categoryName) =>
-        categoryName is BrokerLog.Name or AuditLog.Name ? inner.CreateLogger(categoryName) : new Lowered(inner.CreateLogger(categoryName));
+        categoryName is BrokerLog.Name or AuditLog.Name or AccessAudit.Name ? inner.CreateLogger(categoryName) : new Lowered(inner.CreateLogger(categoryName));
 
     public void Dispose()
     {

@@ -14,7 +14,9 @@ internal sealed class AuthorizationPart(NodeContext node, INodeMetadata metadata
     /// <summary>Null if everybody may do everything.</summary>
     public IAuthorizer? Authorizer => _authorizer;
 
-    public IApiHandler Guard(IApiHandler handler) => _authorizer is null ? handler : new GuardedHandler(handler, _authorizer);
+    private IAuthorizer? ForHandlers => field ??= node.Audit is { } audit ? new AuditedAuthorizer(_authorizer, () => metadata.Image, audit) : _authorizer;
+
+    public IApiHandler Guard(IApiHandler handler) => ForHandlers is { } authorizer ? new GuardedHandler(handler, authorizer) : handler;
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
         [new DescribeAclsHandler(() => metadata.Image), new CreateAclsHandler(site.Controller), new DeleteAclsHandler(site.Controller)];

@@ -15,7 +15,7 @@ internal sealed class CreateAclsHandler(IClusterController active) : ControllerC
         context.May(Right.AlterCluster) ? null : Refuse(request, Refusals.OfCluster);
 
     protected override ValueTask<CreateAclsResponse?> AnswerAsync(RequestContext context, CreateAclsRequest request) =>
-        context.Authorizer is null ? new(Refuse(request, Refusals.NoAuthorizer)) : base.AnswerAsync(context, request);
+        !context.HasAcls ? new(Refuse(request, Refusals.NoAuthorizer)) : base.AnswerAsync(context, request);
 
     protected override ControllerResult<CreateAclsResponse> Decide(RequestContext context, CreateAclsRequest request, Controller controller, long nowMs) =>
         controller.CreateAcls(request);

@@ -15,7 +15,7 @@ internal sealed class DeleteAclsHandler(IClusterController active) : ControllerC
         context.May(Right.AlterCluster) ? null : Refuse(request, Refusals.OfCluster);
 
     protected override ValueTask<DeleteAclsResponse?> AnswerAsync(RequestContext context, DeleteAclsRequest request) =>
-        context.Authorizer is null ? new(Refuse(request, Refusals.NoAuthorizer)) : base.AnswerAsync(context, request);
+        !context.HasAcls ? new(Refuse(request, Refusals.NoAuthorizer)) : base.AnswerAsync(context, request);
 
     protected override ControllerResult<DeleteAclsResponse> Decide(RequestContext context, DeleteAclsRequest request, Controller controller, long nowMs) =>
         AclControl.Delete(controller.Image, request);

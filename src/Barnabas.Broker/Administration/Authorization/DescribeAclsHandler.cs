@@ -16,7 +16,7 @@ internal sealed class DescribeAclsHandler(Func<MetadataImage> image) : ApiHandle
     {
         var filter = new AclFilter(
             request.ResourceTypeFilter, request.ResourceNameFilter, request.PatternTypeFilter, request.PrincipalFilter, request.HostFilter, request.Operation, request.PermissionType);
-        var error = context.Authorizer is null ? Refusals.NoAuthorizer : filter.Error;
+        var error = !context.HasAcls ? Refusals.NoAuthorizer : filter.Error;
 
         // There may be too many ACLs to list them on the thread that serves the connections.
         return error.IsFailure ? new(Refuse(error)) : new(context.Offload<DescribeAclsResponse?>(() => Describe(filter)));

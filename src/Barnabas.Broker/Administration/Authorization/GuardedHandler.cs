@@ -4,8 +4,8 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Authorization;
 
-/// <summary>Authorizes requests before they reach a handler. A node without an authorizer has no such wrappers. Thread-safe.</summary>
-internal sealed class GuardedHandler(IApiHandler inner, Authorizer authorizer) : IApiHandler
+/// <summary>Authorizes requests before they reach a handler. A node without ACLs and audit has no such wrappers. Thread-safe.</summary>
+internal sealed class GuardedHandler(IApiHandler inner, IAuthorizer authorizer) : IApiHandler
 {
     public ApiKey Key => inner.Key;
 

@@ -130,7 +130,7 @@ public sealed class MetadataHandler(
     private void AddAll(RequestContext context, MetadataRequest request, MetadataImage current, MetadataResponse response)
     {
         var all = _described.Of(current, context.Connection.ListenerName, context.ApiVersion);
-        if (context.Authorizer is null && !request.IncludeTopicAuthorizedOperations)
+        if (!context.HasAcls && !request.IncludeTopicAuthorizedOperations)
         {
             response.Topics = all;
             return;

@@ -11,7 +11,7 @@ internal sealed class AuthenticationPart : BackgroundPart
 {
     public AuthenticationPart(NodeContext node, Func<MetadataImage> image)
         : base(node.NewTasks(node.Logging.CreateLogger<BrokerSasl>())) =>
-        Sasl = new(node.Options, node.Current, Tasks) { Image = image };
+        Sasl = new(node.Options, node.Current, Tasks) { Image = image, Audit = node.Audit };
 
     public BrokerSasl Sasl { get; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
@@ -49,8 +50,10 @@ internal sealed class BrokerSasl : IDisposable
     /// <summary>Returns the metadata with the SCRAM credentials and delegation tokens. Set it before the listeners start.</summary>
     public Func<MetadataImage> Image { private get; set; } = static () => MetadataImage.Empty;
 
+    public AccessAudit? Audit { private get; init; }
+
     /// <summary>Returns a processor that lets a request of a SASL listener reach the dispatcher only after a login.</summary>
-    public IRequestProcessor Guard(IRequestProcessor dispatcher) => new SaslGate(_listeners, dispatcher);
+    public IRequestProcessor Guard(IRequestProcessor dispatcher) => new SaslGate(_listeners, dispatcher, Audit);
 
     /// <summary>Returns null if the node has no such listener with SASL.</summary>
     public SaslListener? Find(string name) => _listeners.GetValueOrDefault(name);

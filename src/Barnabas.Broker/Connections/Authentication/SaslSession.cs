@@ -1,3 +1,4 @@
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Requests;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Sasl;
@@ -14,7 +15,7 @@ namespace Barnabas.Broker.Authentication;
 /// The login of one connection, and its re-authentications (KIP-368). Owned by the connection's receive loop, which reads no further request while a step of a
 /// login is in progress.
 /// </summary>
-internal sealed class SaslSession(SaslListener listener, ConnectionContext connection)
+internal sealed class SaslSession(SaslListener listener, ConnectionContext connection, AccessAudit? audit)
 {
     /// <summary>A client may have to try a few times to find a version of ApiVersions that the broker knows.</summary>
     private const int MaxVersionRequests = 3;
@@ -194,6 +195,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         _lifetimeMs = _mechanism!.SessionMs(login.ExpiresAt - listener.Time.GetUtcNow());
         connection.Principal = login.Principal;
         connection.AwaitsLogin = false;
+        audit?.NoteLogin(connection.Listener.Name, connection.RemoteEndPoint, login.Principal, _mechanism.Name);
         AuthenticationLog.LoggedIn(listener.Logger, login.Principal, _mechanism.Name, connection.Id);
         if (_renewalMs is { } began)
         {
@@ -209,6 +211,7 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
     private async Task FailAsync(InboundRequest request, MessageWriter? response, string detail)
     {
         EndExchange(Stage.Ended);
+        audit?.NoteLogin(connection.Listener.Name, connection.RemoteEndPoint, principal: null, _mechanism?.Name ?? "SASL");
         listener.Metrics.Failed(isRenewal: _renewalMs is not null);
         request.Release();
         await listener.Threads.Delay(listener.FailureDelay, listener.Time, connection.Closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

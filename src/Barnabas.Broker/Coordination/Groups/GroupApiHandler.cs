@@ -54,5 +54,5 @@ internal abstract class GroupApiHandler<TRequest, TResponse> : IApiHandler
 
     /// <summary>The origin of a request that may make its group resolve its regular expressions to topics.</summary>
     protected static ClientOrigin SubscriberOf(RequestContext context) =>
-        context.Authorizer is null ? OriginOf(context) : OriginOf(context) with { MayDescribe = topic => context.Has(Right.DescribeTopic, topic) };
+        !context.HasAcls ? OriginOf(context) : OriginOf(context) with { MayDescribe = topic => context.Has(Right.DescribeTopic, topic) };
 }

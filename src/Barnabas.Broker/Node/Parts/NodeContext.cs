@@ -1,8 +1,10 @@
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Changes;
 using Barnabas.Broker.Checks;
 using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
@@ -37,6 +39,11 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
     public NodeHistory History => history;
 
     public ChangeLog Changes { get; } = new(options.Logging.CreateLogger(ChangeLog.Name), history.Changes);
+
+    /// <summary>Null unless the audit of access is on.</summary>
+    public AccessAudit? Audit { get; } = options.Configuration.Get(SecurityConfigs.AuditEnable)
+        ? new(identity.NodeId, options.Configuration.Get(SecurityConfigs.AuditIntervalMs), options.Time, options.Logging.CreateLogger(AccessAudit.Name))
+        : null;
 
     public NodeChecks Checks { get; } = new();
 

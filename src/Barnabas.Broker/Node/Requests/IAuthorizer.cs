@@ -8,6 +8,9 @@ internal interface IAuthorizer
     /// <summary>The class name that turns ACLs on.</summary>
     const string StandardName = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
+    /// <summary>False if everybody may do everything, and the checks serve only the audit.</summary>
+    bool HasAcls => true;
+
     /// <summary>For requests that give topics by id, whereas ACLs know them by name.</summary>
     TopicsImage Topics { get; }
 

@@ -46,8 +46,11 @@ public sealed partial class RequestContext
     /// <summary>Whether a broker has forwarded the request in an Envelope. The connection then stands for the broker's client.</summary>
     internal bool IsForwarded { get; init; }
 
-    /// <summary>Decides what the client may do; null if it may do everything. Set before the handler sees the request.</summary>
+    /// <summary>Decides what the client may do; null if it may do everything, unaudited. Set before the handler sees the request.</summary>
     internal IAuthorizer? Authorizer { get; set; }
+
+    /// <summary>Whether ACLs restrict the client.</summary>
+    internal bool HasAcls => Authorizer is { HasAcls: true };
 
     /// <summary>Null unless the API can change the cluster. Set before the handler sees the request.</summary>
     internal WatchedChange? Change { get; set; }

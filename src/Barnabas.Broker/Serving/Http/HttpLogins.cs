@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Net;
 using System.Text;
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Parts;
@@ -42,6 +43,8 @@ internal sealed partial class HttpLogins(NodeContext node, Func<MetadataImage> i
                 CheckPasswordAsync(user, password, peer, [.. offered.Where(IsForPasswords)], cancellation),
             _ => Task.FromResult<LoginStep>(LoginStep.Refused.Openly("the header Authorization has neither a name and password nor a bearer token")),
         }).ConfigureAwait(false);
+        KafkaPrincipal? principal = (verdict as LoginStep.Accepted)?.Principal;
+        node.Audit?.NoteLogin(AccessAudit.Registry, new IPEndPoint(peer, 0), principal, "HTTP");
         if (verdict is LoginStep.Refused refused)
         {
             listeners[0].Metrics.Failed(isRenewal: false);
@@ -50,7 +53,7 @@ internal sealed partial class HttpLogins(NodeContext node, Func<MetadataImage> i
             await node.Threads.Delay(listeners[0].FailureDelay, node.Time, cancellation).ConfigureAwait(false);
         }
 
-        return (verdict as LoginStep.Accepted)?.Principal;
+        return principal;
     }
 
     /// <summary>The verdict of one listener on a bearer token.</summary>

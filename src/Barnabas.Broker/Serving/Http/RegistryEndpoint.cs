@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Parts;
@@ -37,7 +38,7 @@ internal sealed class RegistryEndpoint(NodeContext node, NodeTls tls, BrokerSasl
     {
         if (RefusalOfSite(call) is { } foreign)
         {
-            return foreign;
+            return Audited(foreign, call, principal: null);
         }
 
         KafkaPrincipal? principal = KafkaPrincipal.Anonymous;
@@ -48,7 +49,7 @@ internal sealed class RegistryEndpoint(NodeContext node, NodeTls tls, BrokerSasl
             (principal, RegistryResponse? refusal) = await AuthenticateAsync(call, cancellation).ConfigureAwait(false);
             if (principal is null)
             {
-                return refusal!;
+                return Audited(refusal!, call, principal: null);
             }
         }
 
@@ -57,9 +58,10 @@ internal sealed class RegistryEndpoint(NodeContext node, NodeTls tls, BrokerSasl
         // Whoever reaches the console reaches this API too. Producers need only POST, which destroys nothing.
         if (call.Method is "PUT" or "DELETE" && node.Configuration.IsConsoleReadOnly)
         {
-            return RegistryErrors.Forbidden(
+            var readOnly = RegistryErrors.Forbidden(
                 $"This node has {ListenersConfigs.ConsoleReadOnly}=true, so it deletes no schemas and changes no settings. "
                 + "Use a node without that setting.");
+            return Audited(readOnly, call, principal);
         }
 
         if (call.Method is not ("POST" or "PUT"))
@@ -80,6 +82,12 @@ internal sealed class RegistryEndpoint(NodeContext node, NodeTls tls, BrokerSasl
         : long.TryParse(call.Header("Content-Length"), CultureInfo.InvariantCulture, out long length) && length > RegistryApi.MaxBodyBytes
             ? RegistryBodies.TooLarge()
         : null;
+
+    private RegistryResponse Audited(RegistryResponse refusal, HttpCall call, KafkaPrincipal? principal)
+    {
+        node.Audit?.NoteCall(AccessAudit.Registry, call.Peer, principal, call.Method, call.Target, isAllowed: false);
+        return refusal;
+    }
 
     private RegistryResponse? RefusalOfSite(HttpCall call)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Background;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Diagnostics;
@@ -56,6 +57,8 @@ internal sealed class NodeRegistry
 
         response ??= await WaitAsync(call, cancellation).ConfigureAwait(false);
         _context.Metrics.OnCall(response.Status);
+        bool isAllowed = response.Status != (int)HttpStatusCode.Forbidden;
+        _context.Node.Audit?.NoteCall(AccessAudit.Registry, client, principal, request.Method, request.Target, isAllowed);
         return response;
     }
 

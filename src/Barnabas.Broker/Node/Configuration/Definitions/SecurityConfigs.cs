@@ -21,6 +21,14 @@ internal static class SecurityConfigs
         Theme.String("allow.everyone.if.no.acl.found", Medium).Default("false").Internal().ActedOn()
             .Doc("Whether everybody may use a resource that has no ACL at all.");
 
+    public static readonly ConfigKey<bool> AuditEnable =
+        Theme.Boolean("barnabas.audit.enable", Medium).Default(false).Internal().ActedOn()
+            .Doc("Logs logins, refusals, and who reads or writes which topic or group, as JSON in the logger barnabas.audit.");
+
+    public static readonly ConfigKey<int> AuditIntervalMs =
+        Theme.Int("barnabas.audit.interval.ms", Low).Default(600_000).AtLeast(1000).Internal().ActedOn()
+            .Doc("The audit writes at most one line in this time for an access that repeats.");
+
     public static readonly ConfigKey<string> PrincipalBuilderClass =
         Theme.Class("principal.builder.class", Medium, PerBroker)
             .Default("org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder").ActedOn()
