@@ -3,7 +3,6 @@ using Barnabas.Broker;
 using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Http;
 using Barnabas.Metadata.Images;
 using Barnabas.WebConsole.Serving;
@@ -36,13 +35,7 @@ internal sealed class NodeSessions(
         }
 
         _ = ListenerFor(http);
-        if (HeapNeeds.ShortageOf(Node.Image.Topics.ById.Values, HeapNeeds.BytesPerSurveyedPartition, Node.Monitor.HeapBytes) is { } shortage)
-        {
-            throw new Refusal(
-                $"The console {shortage}. Run barnabas console --bootstrap-server on another machine, or give the node more memory.",
-                HttpStatusCode.ServiceUnavailable);
-        }
-
+        HeapNeeds.Require(Node.Image.Topics, Node.Monitor.HeapBytes);
         return true;
     }
 

@@ -1,6 +1,5 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Parts;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
@@ -75,12 +74,6 @@ internal sealed class BalancerLoop(NodeContext node, Func<MetadataImage> image, 
     /// <summary>Returns the time until the next round.</summary>
     private async Task<long> StepAsync(BrokerConfiguration configuration)
     {
-        if (HeapNeeds.ShortageOf(image().Topics.ById.Values, HeapNeeds.BytesPerSurveyedPartition, node.Options.HeapBytes) is { } shortage)
-        {
-            throw new BalancingException(
-                $"The balancer {shortage}. Give the brokers more memory, or run 'barnabas balance' on another machine.", isRetriable: false);
-        }
-
         bool isFirst = _active is null;
         _active ??= (new Balancer(brokers, () => NowMs), new Autopilot());
         var (balancer, pilot) = _active.Value;

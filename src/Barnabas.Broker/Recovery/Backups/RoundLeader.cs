@@ -1,6 +1,5 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Tiering;
@@ -66,13 +65,6 @@ internal sealed class RoundLeader(
     /// <exception cref="ObjectStoreException">The store failed.</exception>
     public async Task<RoundResult> RunAsync(BackupStore backup)
     {
-        if (HeapShortage() is { } shortage)
-        {
-            throw new ObjectStoreException(
-                StoreFault.Unavailable,
-                $"A restore point {shortage}. Give the brokers more memory, or set {TieredStorageConfigs.RemoteStorageBackupExcludeTopics.Name}.");
-        }
-
         PointList list = await ReadAsync(backup).ConfigureAwait(false);
         MetadataImage image = metadata.Known;
         var setup = new RoundSetup(backup.Id, list.Series, list.Latest.Round + 1, NowMs, ExcludedIn(image))
@@ -135,12 +127,6 @@ internal sealed class RoundLeader(
         }
 
         _recoveredAt = node.Time.GetTimestamp();
-        if (HeapShortage() is not null)
-        {
-            // The store is not at fault, so its history stays.
-            return;
-        }
-
         try
         {
             // After a recovery of the quorum, the metadata may lack a topic that nobody has deleted.
@@ -176,13 +162,6 @@ internal sealed class RoundLeader(
                 + "are damaged on its leader, so a restore needs --accept-loss. This lasts until another replica repairs the "
                 + "records, or until they are deleted."
             : null;
-
-    private string? HeapShortage()
-    {
-        MetadataImage image = metadata.Known;
-        var saved = image.Topics.ById.Values.ExceptBy(ExcludedIn(image), static topic => topic.Id);
-        return HeapNeeds.ShortageOf(saved, HeapNeeds.BytesPerSavedPartition, node.Options.HeapBytes);
-    }
 
     private Guid[] ExcludedIn(MetadataImage image)
     {
