@@ -45,6 +45,18 @@ internal sealed class TopicLineage
     public static RestoreMark MarkOf(TopicState last, string cluster) =>
         last.Mark?.ForFilling ?? new RestoreMark(cluster, last.Topic.Id) { Since = last.Kept.Round };
 
+    /// <summary>
+    /// The records by which the result of a deleted topic's restore is recognized. If the topic was empty in the end, they come
+    /// from an earlier point, because otherwise any longer topic would count as that result.
+    /// </summary>
+    public RestoreMark EvidenceOf(TopicState last, string cluster)
+    {
+        TopicState withRecords = _states[last.Topic.Id]
+            .LastOrDefault(static state => state.Copies.Values.Any(static copy => copy.Start < copy.End), last);
+        RestoreMark mark = MarkOf(last, cluster);
+        return last.Mark is null ? mark with { Since = withRecords.Kept.Round } : mark;
+    }
+
     /// <summary>Notes that a later topic is the result of restoring one of the <see cref="Restores"/>.</summary>
     public void Link(TopicState restored, TopicState result)
     {

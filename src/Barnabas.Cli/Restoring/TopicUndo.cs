@@ -98,7 +98,7 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
         {
             foreach (TopicState later in lineage.Topics.SkipWhile(last => last != deleted).Skip(1))
             {
-                RestoreMark mark = TopicLineage.MarkOf(deleted, site.ClusterId);
+                RestoreMark mark = lineage.EvidenceOf(deleted, site.ClusterId);
                 TopicChain chain = await ChainOfAsync(site, history.Points, mark, later.Topic.Id).ConfigureAwait(false);
                 if (await site.IsRestoredAsync(chain, later).ConfigureAwait(false))
                 {

@@ -50,6 +50,40 @@ public sealed partial class SeveralLossesTests
     }
 
     [Fact]
+    public async Task A_new_topic_that_outgrows_an_emptied_and_deleted_one_does_not_hide_the_loss()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.WriteAsync(Orders, "a0", "a1");
+        await site.NextPointAsync();
+        await site.DeleteRecordsAsync(2);
+        await site.DeleteOrdersAsync();
+        await site.WriteAsync(Orders, "b0", "b1", "b2");
+
+        (await site.UndoAsync()).Succeeded();
+
+        Assert.Equal([(0, "a0"), (1, "a1"), (2, "b0"), (3, "b1"), (4, "b2")], await site.ReadAsync(Orders));
+        Assert.Contains("nothing to undo", (await site.UndoAsync()).Succeeded().Out);
+    }
+
+    [Fact]
+    public async Task After_only_the_deletion_of_an_emptied_topic_is_undone_its_records_come_back_as_a_copy()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.WriteAsync(Orders, "a0", "a1");
+        await site.NextPointAsync();
+        await site.DeleteRecordsAsync(2);
+        await site.DeleteOrdersAsync();
+        await RunAsync((await ListAsync(site))[1]);
+        await site.WriteAsync(Orders, "b0");
+
+        string[] copy = Assert.Single(await ListAsync(site));
+        await RunAsync(copy);
+
+        Assert.Equal([(2, "b0")], await site.ReadAsync(Orders));
+        Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(new TopicPartition(copy[Array.IndexOf(copy, "--as") + 1], 0)));
+    }
+
+    [Fact]
     public async Task One_command_undoes_several_topics()
     {
         await using var site = await LostCluster.StartAsync(1);
