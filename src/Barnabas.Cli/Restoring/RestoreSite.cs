@@ -72,8 +72,9 @@ internal sealed record RestoreSite(Invocation Run, AdminClient Admin, RemoteSegm
 
     /// <summary>
     /// Whether the cluster's topic is the result of an earlier restore of a chain, and not a client's new topic.
+    /// Null if it is long enough for that, but the backup has no record of both at a common offset.
     /// </summary>
-    public async Task<bool> IsRestoredAsync(TopicChain chain, TopicState present)
+    public async Task<bool?> IsRestoredAsync(TopicChain chain, TopicState present)
     {
         Guid id = present.Topic.Id;
         TopicChain earlier = chain.Without(id);
@@ -98,8 +99,7 @@ internal sealed record RestoreSite(Invocation Run, AdminClient Admin, RemoteSegm
                 : await TopicCopy.JoinAsync(Segments, history, undoesCompaction: false, Run.Cancellation).ConfigureAwait(false);
         }
 
-        // Without common offsets, the restored records have expired since.
-        return await CompareAsync().ConfigureAwait(false) ?? true;
+        return await CompareAsync().ConfigureAwait(false);
 
         async Task<bool?> CompareAsync() =>
             saved is null ? null : await RecordComparison.HasRecordsOfAsync(saved, earlier).ConfigureAwait(false);

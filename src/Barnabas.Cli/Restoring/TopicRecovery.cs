@@ -123,7 +123,7 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
             if (await site.Present.IdAsync().ConfigureAwait(false) is { } id && chain.Parts.All(part => part.Topic.Id != id)
                 && await site.Present.ReadAsync().ConfigureAwait(false) is { } topic && topic.Topic.Id == id)
             {
-                return topic.Mark is null && !await site.IsRestoredAsync(chain, topic).ConfigureAwait(false)
+                return topic.Mark is null && await site.IsRestoredAsync(chain, topic).ConfigureAwait(false) == false
                     ? topic
                     : throw new ToolException($"Another command has restored {Name} meanwhile, or is doing so. "
                         + $"When it has ended, check the result with barnabas undo {Name} --dry-run.");

@@ -3,6 +3,7 @@ using Barnabas.Broker.Restoring;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Stores;
+using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
@@ -100,7 +101,14 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
             {
                 RestoreMark mark = lineage.EvidenceOf(deleted, site.ClusterId);
                 TopicChain chain = await ChainOfAsync(site, history.Points, mark, later.Topic.Id).ConfigureAwait(false);
-                if (await site.IsRestoredAsync(chain, later).ConfigureAwait(false))
+                bool? isRestored = await site.IsRestoredAsync(chain, later).ConfigureAwait(false);
+                if (isRestored is null && deleted.Copies.Values.Any(static copy => copy.Start < copy.End))
+                {
+                    TellDoubt(deleted.Kept);
+                }
+
+                // Without common offsets, the restored records have probably expired since.
+                if (isRestored ?? true)
                 {
                     lineage.Link(deleted, later);
                     break;
@@ -110,6 +118,13 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
 
         return lineage;
     }
+
+    private void TellDoubt(KeptPoint last) => Run.Context.Error.WriteLines(
+    [
+        $"After {RestoreWords.Time(last.TakenAtMs)}, {Name} was deleted. Whether it was restored is unknown, because the next topic "
+            + "no longer has those offsets. For a copy of the deleted topic, run:",
+        $"  {choice.CopyOf(last)}",
+    ]);
 
     private async Task<List<Deletion>> DeletionsOfAsync(TopicHistory history, TopicLineage lineage)
     {

@@ -84,6 +84,22 @@ public sealed partial class SeveralLossesTests
     }
 
     [Fact]
+    public async Task A_deleted_topic_is_named_if_no_saved_record_shows_whether_it_was_restored()
+    {
+        await using var site = await LostCluster.StartAsync(1, ("barnabas.remote.storage.backup.interval.ms", "600000"));
+        await site.WriteAsync(Orders, "a0", "a1");
+        (await UndoPageTests.RunAsync(site, "topics delete orders --yes")).Succeeded();
+        await site.UntilGoneAsync(Orders.Topic);
+        await site.WriteAsync(Orders, "b0", "b1", "b2");
+        await site.DeleteRecordsAsync(3);
+
+        string[] copy = Assert.Single(CommandsIn((await site.UndoAsync()).Succeeded().Error));
+        await RunAsync(copy);
+
+        Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(new TopicPartition(copy[Array.IndexOf(copy, "--as") + 1], 0)));
+    }
+
+    [Fact]
     public async Task One_command_undoes_several_topics()
     {
         await using var site = await LostCluster.StartAsync(1);
