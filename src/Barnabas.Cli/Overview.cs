@@ -41,6 +41,7 @@ internal static class Overview
 
         Security
           acls               list, add and remove ACLs
+          rules              set the rules that topics must follow
           delegation-tokens  manage the tokens with which jobs log in
 
         More about records and groups

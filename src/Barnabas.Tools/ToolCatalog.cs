@@ -12,6 +12,7 @@ using Barnabas.Tools.LogDirs;
 using Barnabas.Tools.Measuring;
 using Barnabas.Tools.MetadataShell;
 using Barnabas.Tools.Offsets;
+using Barnabas.Tools.Policies;
 using Barnabas.Tools.Producing;
 using Barnabas.Tools.Profiles;
 using Barnabas.Tools.Quorum;
@@ -78,6 +79,7 @@ public static class ToolCatalog
         "produce",
         "consume",
         "profile",
+        "rules",
     ];
 
     /// <summary>The tool with this name, or null if there is none.</summary>
@@ -126,6 +128,7 @@ public static class ToolCatalog
         "produce" => new ProduceTool(),
         "consume" => new ConsumeTool(),
         "profile" => new ProfileTool(),
+        "rules" => new RulesTool(),
         _ => null,
     };
 }

@@ -50,6 +50,7 @@ metrics:
   tokenSecret: ""         # has the key "token"; needed with tls or auth
 
 topics: []                # { name: orders, partitions: 12, replicas: 3, config: { retention.ms: 86400000 } }
+topicRules: {}            # production: "prefix=prod. replicas=3.. retention.ms=1d.. protected=true"
 acls: []                  # { user: alice, topic: orders, operations: [Read, Write], prefixed: false, deny: false }
 quotas: []                # { user: alice, clientId: "<default>", config: { producer_byte_rate: 1048576 } }, or with ip
 

@@ -86,7 +86,7 @@ internal sealed class BrokerParts
         }
 
         var metadata = parts.Add(OpenMetadata(setup, storage));
-        parts.Add(new ConfigsPart(node, metadata.Image));
+        parts.Add(new ConfigsPart(node, metadata.Image) { Voters = () => metadata.Source is QuorumMetadata source ? source.Voters.Keys : [] });
         var authentication = parts.Add(new AuthenticationPart(node, metadata.Image));
         var authorization = parts.Add(new AuthorizationPart(node, metadata.Source));
         parts.Add(new CredentialsPart(node, metadata.Image));

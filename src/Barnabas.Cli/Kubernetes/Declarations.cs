@@ -4,9 +4,11 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Access;
 using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Errors;
+using Barnabas.Tools.Policies;
 using Barnabas.Tools.Running;
 using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
 
@@ -180,6 +182,11 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
             cluster[ReplicaRules.MinIsr] = minimum;
         }
 
+        foreach (var (name, terms) in release.TopicRules)
+        {
+            cluster[TopicRule.KeyPrefix + name] = RuleText.Merge("", terms);
+        }
+
         var declared = release.Topics.ToDictionary(static topic => topic.Name, static topic => Release.AsText(topic.Config ?? []));
         declared[SettingsPlan.Cluster] = cluster;
         OwnedSetting[] current = Array.ConvertAll(
@@ -231,8 +238,20 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     private async Task<HashSet<string>> ChangeSettingsAsync(SettingsPlan plan)
     {
         HashSet<string> unchanged = [];
-        foreach (var (topic, planned) in plan.Changes.OrderBy(static change => change.Key == SettingsPlan.Cluster))
+
+        // Rules go first, because they may have to allow the other changes. A refused rule holds up no other setting.
+        foreach (var rule in plan.Changes.GetValueOrDefault(SettingsPlan.Cluster, []).Where(static pair => TopicRule.IsKey(pair.Key)))
         {
+            var change = new SettingsChange(ConfigResource.AllBrokers, [rule]);
+            if (!await TryAsync("topicRules", () => change.ApplyAsync(admin, cancellation)).ConfigureAwait(false))
+            {
+                unchanged.Add(SettingsPlan.Cluster);
+            }
+        }
+
+        foreach (var (topic, all) in plan.Changes.OrderBy(static change => change.Key == SettingsPlan.Cluster))
+        {
+            var planned = all.Where(static pair => !TopicRule.IsKey(pair.Key)).ToDictionary();
             bool isCluster = topic == SettingsPlan.Cluster;
 
             // A terminating pod does not see the new release, and would apply a new default to a topic with its old settings.

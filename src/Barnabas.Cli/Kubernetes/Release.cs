@@ -74,6 +74,9 @@ internal sealed partial record Release
 
     public DeclaredQuota[] Quotas { get; set; } = [];
 
+    /// <summary>The terms of each rule for topics, by its name.</summary>
+    public Dictionary<string, string> TopicRules { get; set; } = [];
+
     public int[] NodeIds => [.. Enumerable.Range(0, Controllers), .. Enumerable.Range(FirstBrokerId, Brokers)];
 
     public int[] BrokerIds => Array.FindAll(NodeIds, IsBroker);

@@ -28,6 +28,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "GET /topics" => TopicApi.ListAsync(call, time),
         "GET /topics/compacted" => TopicApi.ListCompactedAsync(call),
         "GET /topic" => TopicApi.DescribeAsync(call, time),
+        "GET /topic/rules" => TopicApi.RulesAsync(call),
         "POST /topic" => ChangeAsync(call, TopicApi.CreateAsync),
         "DELETE /topic" => DeleteAsync(call, TopicApi.DeleteAsync(call, time)),
         "DELETE /topic/records" => DeleteAsync(call, TopicApi.EmptyAsync(call, time)),

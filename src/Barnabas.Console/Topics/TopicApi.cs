@@ -4,6 +4,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Settings;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Copying;
@@ -80,6 +81,32 @@ internal static class TopicApi
                     ["reason"] = log.Value.Hold,
                 },
             ["groups"] = await call.Session.Ages.AddToAsync(readers, survey, topic.Name),
+        };
+    }
+
+    /// <summary>The rules that apply to a topic. They are null if the user may not see the cluster's settings.</summary>
+    public static async Task<object> RulesAsync(ApiCall call)
+    {
+        if (!(await call.SurveyAsync()).ClusterRights.Allow(AclOperation.DescribeConfigs))
+        {
+            return new Fields { ["rules"] = null };
+        }
+
+        var book = new RuleBook(call.Admin, call.Aborted);
+        TopicRules rules = await book.ReadAsync();
+        RuleFindings findings = await book.SurveyAsync(rules, call["topic"]);
+        return new Fields
+        {
+            ["rules"] =
+                from rule in rules.All
+                where rule.AppliesTo(call["topic"])
+                select new Fields
+                {
+                    ["name"] = rule.Name,
+                    ["isProtecting"] = rule.IsProtecting,
+                    ["demands"] = rule.Demands.Select(static demand => $"{demand.Key} must {demand.Allowed}").ToArray(),
+                    ["breaches"] = findings.Breaches.Where(one => one.Breach.Rule == rule).Select(static one => $"{one.Breach}").ToArray(),
+                },
         };
     }
 

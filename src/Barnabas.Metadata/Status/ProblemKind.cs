@@ -3,6 +3,9 @@ namespace Barnabas.Metadata.Status;
 /// <summary>A kind of problem. Alerts and scripts match on the codes, so never change one. Immutable.</summary>
 internal sealed record ProblemKind(string Code, bool IsCritical)
 {
+    /// <summary>The code of a notice, which a broker sends in the form of a problem so that ACLs filter its topics.</summary>
+    public const string TopicsBreakRules = "topics-break-rules";
+
     private static readonly List<ProblemKind> Declared = [];
 
     public static readonly ProblemKind NoQuorum = Critical("no-quorum");
@@ -34,6 +37,7 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind RetentionPaused = Warning("retention-paused", blocksRestarts: false);
     public static readonly ProblemKind TransactionsUnflushed = Warning("transactions-unflushed", blocksRestarts: false);
     public static readonly ProblemKind CertificateExpiring = Warning("certificate-expiring", blocksRestarts: false);
+    public static readonly ProblemKind RulesNotEnforced = Warning("rules-not-enforced", blocksRestarts: false);
     public static readonly ProblemKind DeclarationsNotApplied = Warning("declarations-not-applied", blocksRestarts: false);
 
     /// <summary>The worst first. docs/reference/problems.md has a section for each.</summary>

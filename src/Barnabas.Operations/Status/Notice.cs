@@ -1,12 +1,22 @@
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.OwnMessages;
 
 namespace Barnabas.Operations.Status;
 
 /// <summary>A weakness of a cluster's setup. The operator may have chosen it, so it changes no exit code and raises no alert. Immutable.</summary>
 internal sealed record Notice(string Code, string Text, string Fix)
 {
+    /// <summary>Names the topics that the broker which explains the cluster has found to break a rule.</summary>
+    public static IEnumerable<Notice> OfRules(StatusReply whole) =>
+        from reported in whole.Nodes.Take(1).SelectMany(static node => node.Problems)
+        where reported is { Code: ProblemKind.TopicsBreakRules, Topics.Count: > 0 }
+        select new Notice(
+            reported.Code,
+            $"These topics keep working, but do not comply with the rules: {StatusWords.Listed(Problem.Of(reported).Topics)}.",
+            "Run `barnabas rules check --bootstrap-server HOST:PORT` for all of them, with the reasons.");
+
     /// <summary>Names the internal topics that one failure takes offline, unless the cluster has no broker for another replica.</summary>
     public static IEnumerable<Notice> OfInternalTopics(MetadataResponse metadata, int brokers)
     {

@@ -69,7 +69,7 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         {
             Unchecked = [.. _unchecked.Distinct()],
             Unsupported = [.. _unsupported, .. _unchecked.Where(static gap => gap.EndsWith($"{StatusWords.OtherSoftware}.", StringComparison.Ordinal))],
-            Notices = [.. Notice.OfInternalTopics(metadata, metadata.Brokers.Count)],
+            Notices = [.. Notice.OfInternalTopics(metadata, metadata.Brokers.Count), .. Notice.OfRules(whole)],
             ClusterId = metadata.ClusterId,
             TimeMs = nowMs,
             Source = source,

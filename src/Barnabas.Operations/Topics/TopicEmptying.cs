@@ -1,5 +1,8 @@
+using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Errors;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Operations.Topics;
@@ -36,8 +39,24 @@ internal static class TopicEmptying
         }
 
         throw first.Value.Code == ErrorCode.PolicyViolation
-            ? Conflict("Brokers empty a topic only if its cleanup.policy includes delete. Nothing was deleted.")
+            ? Conflict(await ExplainRefusalAsync(new RuleBook(admin, cancellation), topic).ConfigureAwait(false))
             : first.Value;
+    }
+
+    /// <summary>The response to DeleteRecords has no room for a message.</summary>
+    private static async Task<string> ExplainRefusalAsync(RuleBook book, string topic)
+    {
+        const string Policy = "Brokers empty a topic only if its cleanup.policy includes delete";
+        try
+        {
+            TopicRules rules = await book.ReadAsync().ConfigureAwait(false);
+            var shape = new TopicShape(topic, Partitions: 0, Replicas: 0, ImmutableDictionary<string, string>.Empty);
+            return rules.CheckRecordDeletion(shape).Message ?? $"{Policy}. Nothing was deleted.";
+        }
+        catch (Exception unreadable) when (unreadable is KafkaException or OperationException)
+        {
+            return $"{Policy}, and no rule protects it. Nothing was deleted.";
+        }
     }
 
     private static OperationException Conflict(string message) => new(message) { IsConflict = true };

@@ -17,6 +17,9 @@ internal sealed class TopicPattern
 
     private TopicPattern(PatternNode root) => _root = root;
 
+    /// <summary>The size of the compiled pattern, which bounds the work for each character of a name.</summary>
+    public int Instructions => _root.Compile().Length;
+
     private PatternMatcher Matcher => _matcher ??= new(_root.Compile());
 
     public static bool TryParse(string text, [NotNullWhen(true)] out TopicPattern? pattern, out string error)

@@ -31,6 +31,8 @@ public sealed class ApacheApplicationTests(ITestOutputHelper output) : IDisposab
         await using CrashingCluster cluster = new(Nodes, output);
         cluster.Add(await WordCountAsync(cluster));
         await cluster.StartAsync("lines", "counts");
+        await cluster.SetRuleAsync("strict", "name=lines|counts retention.ms=86400000..604800000 except=*-changelog|*-repartition");
+        await cluster.SetRuleAsync("keep", "protected=true");
         await using CommittedReader counts = new(cluster.Bootstrap, "counts", CrashingCluster.Partitions);
 
         await StormAsync(cluster, first => cluster.WriteAsync("lines", first / 2, Step / 2, TwoWords), counts);

@@ -26,6 +26,7 @@ public sealed class ConnectPageTests(ITestOutputHelper output) : IDisposable
         await File.WriteAllTextAsync(_directory.Combine("connector.json"), BlockOf("json"));
         cluster.Add(await WorkerAsync(BlockOf("properties")));
         await cluster.StartAsync();
+        await cluster.SetRuleAsync("strict", "name=lines cleanup.policy=delete protected=true except=connect-*");
 
         await cluster.UntilAsync("the worker has accepted the connector", async () => (await RunAsync("curl")).ExitCode == 0);
         await cluster.UntilAsync("the topic exists", async () => (await cluster.Admin.ListTopicsAsync()).Any(static topic => topic.Name == "lines"));

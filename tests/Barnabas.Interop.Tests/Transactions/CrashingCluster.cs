@@ -1,4 +1,5 @@
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Producing;
 using Barnabas.Interop.Tests.Clusters;
@@ -53,6 +54,15 @@ internal sealed class CrashingCluster : IAsyncDisposable
         await Task.WhenAll(_nodes.Select(static node => node.FormatAsync()));
         await Task.WhenAll(_nodes.Select(static node => node.StartAsync()));
         await CreateTopicsAsync(Partitions, topics);
+    }
+
+    public async Task SetRuleAsync(string name, string terms)
+    {
+        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> rule = new()
+        {
+            [ConfigResource.AllBrokers] = [ConfigAlteration.Set($"barnabas.topic.rule.{name}", terms)],
+        };
+        (await Admin.IncrementalAlterConfigsAsync(rule)).EnsureSuccess();
     }
 
     /// <summary>Starts nodes that were restored. Their cluster has a new id, so it needs new clients.</summary>

@@ -3,6 +3,7 @@ import { ChangeSetting } from "../page/change";
 import { Opens, type Values } from "../page/forms";
 import { useResource } from "../page/live";
 import { NewValue, Settings, type Setting } from "../page/settings";
+import { Rules } from "./rules";
 
 export function Configuration({ topic }: { topic: string }) {
     const path = url("topic/config", { topic });
@@ -28,5 +29,10 @@ export function Configuration({ topic }: { topic: string }) {
             </Opens>
         </>
     );
-    return <Settings resource={useResource<Setting[]>(path)} actionsOf={actionsOf} />;
+    return (
+        <>
+            <Rules topic={topic} />
+            <Settings resource={useResource<Setting[]>(path)} actionsOf={actionsOf} />
+        </>
+    );
 }

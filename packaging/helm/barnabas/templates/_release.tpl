@@ -83,4 +83,5 @@ restartGapSeconds: {{ .Values.restartGapSeconds }}
 topics: {{ .Values.topics | default list | toJson }}
 acls: {{ .Values.acls | default list | toJson }}
 quotas: {{ .Values.quotas | default list | toJson }}
+topicRules: {{ .Values.topicRules | default dict | toJson }}
 {{- end }}

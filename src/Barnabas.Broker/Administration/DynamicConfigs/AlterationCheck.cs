@@ -24,6 +24,8 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
     /// <inheritdoc cref="CurrentConfiguration.ErrorOf"/>
     public required Func<BrokerConfiguration, string?> ErrorOf { get; init; }
 
+    public Func<IEnumerable<int>> Voters { get; init; } = static () => [];
+
     /// <summary>Returns an error for each alteration, or <see cref="ApiError.None"/> if the controller should get it.</summary>
     public ApiError[] Check(RequestContext context, IReadOnlyList<ConfigAlteration> alterations)
     {
@@ -56,11 +58,25 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         return error.IsFailure ? error : alteration.Resource.Type switch
         {
             ConfigResourceType.Topic or ConfigResourceType.ClientMetrics or ConfigResourceType.Group => ApiError.None,
+            ConfigResourceType.Broker when ErrorOfRules(alteration) is { } reason => new(ErrorCode.InvalidRequest, reason),
             ConfigResourceType.Broker when IsOfController => CheckPlugins(alteration),
             ConfigResourceType.Broker => CheckBroker(alteration),
             ConfigResourceType.BrokerLogger when !alteration.Replaces => CheckBrokerLogger(alteration),
             _ => new(ErrorCode.InvalidRequest, $"Unknown resource type {(sbyte)alteration.Resource.Type}"),
         };
+    }
+
+    /// <summary>The broker checks too, because a controller of an earlier release would store a rule and ignore it.</summary>
+    private string? ErrorOfRules(ConfigAlteration alteration)
+    {
+        MetadataImage current = image();
+        var values = alteration.Replaces ? ConfigurationsImage.NoValues : current.Configurations.Of(alteration.Resource);
+        foreach (var change in alteration.Changes.Where(static change => TopicRuleSettings.IsOfFamily(change.Name)))
+        {
+            values = change.Operation == ConfigOperation.Delete ? values.Remove(change.Name) : values.SetItem(change.Name, change.Value!);
+        }
+
+        return TopicRuleSettings.ErrorOf(current, Voters(), alteration.Resource, values);
     }
 
     private ApiError CheckBroker(ConfigAlteration alteration)

@@ -14,6 +14,8 @@ internal sealed class ConfigsPart(NodeContext node, Func<MetadataImage> image) :
 {
     private readonly LoggerConfigs _loggers = new(LoggerLevels.Of(node.Logging));
 
+    public Func<IEnumerable<int>> Voters { get; init; } = static () => [];
+
     public override IEnumerable<IMetadataPublisher> Subscribers => [node.Current, new LongSettingWarnings(node.Logging.CreateLogger<LongSettingWarnings>())];
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
@@ -30,6 +32,7 @@ internal sealed class ConfigsPart(NodeContext node, Func<MetadataImage> image) :
         {
             IsOfController = site.IsOfController,
             ErrorOf = node.Current.ErrorOf,
+            Voters = Voters,
         };
         return new ConfigAlterer(check, Current, _loggers, node.Time);
     }

@@ -3,6 +3,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Listeners;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Rules;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -38,7 +39,7 @@ internal static class Registration
             ],
             Features =
             [
-                .. SupportedFeatures.All.Select(static feature => new ControllerRegistrationRequest.Feature
+                .. SupportedFeatures.All.Concat(RulesOf(configuration)).Select(static feature => new ControllerRegistrationRequest.Feature
                 {
                     Name = feature.Key,
                     MinSupportedVersion = feature.Value.Min,
@@ -69,7 +70,7 @@ internal static class Registration
             ],
             Features =
             [
-                .. FeaturesOf(configuration.ZooKeeper).Concat(StoreOf(configuration)).Select(static feature => new BrokerRegistrationRequest.Feature
+                .. FeaturesOf(configuration.ZooKeeper).Concat(StoreOf(configuration)).Concat(RulesOf(configuration)).Select(static feature => new BrokerRegistrationRequest.Feature
                 {
                     Name = feature.Key,
                     MinSupportedVersion = feature.Value.Min,
@@ -103,6 +104,9 @@ internal static class Registration
             yield return KeyValuePair.Create(BrokerRegistration.StoreFeature, new VersionRange(0, (short)(hasStore ? 1 : 0)));
         }
     }
+
+    private static IEnumerable<KeyValuePair<string, VersionRange>> RulesOf(BrokerConfiguration configuration) =>
+        configuration.ZooKeeper.IsMigrating ? [] : [KeyValuePair.Create(TopicRules.Feature, new VersionRange(0, 1))];
 
     /// <summary>A broker in ZooKeeper mode offers only the version that it uses with other brokers, so that the quorum cannot leave them behind.</summary>
     private static IEnumerable<KeyValuePair<string, VersionRange>> FeaturesOf(ZooKeeperSettings zooKeeper) => SupportedFeatures.All.Select(feature =>

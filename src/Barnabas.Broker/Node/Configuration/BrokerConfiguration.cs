@@ -431,6 +431,7 @@ public sealed class BrokerConfiguration
     private bool IsWithoutEffect(string name, string text) =>
         ConfigTable.Broker.TryFindWithListenerPrefix(name, out ConfigDefinition? definition)
         && definition.Status != ConfigStatus.NotNeeded
+        && !TopicRuleSettings.IsOfFamily(name)
         && !(definition.Status == ConfigStatus.NotActedOn && definition.Type == ConfigType.List && string.IsNullOrWhiteSpace(text))
         && !(definition.IsOfZooKeeperMode && (ZooKeeper.IsMode || ZooKeeper.IsMigrating))
         && (definition.Status != ConfigStatus.ActedOn || (definition.Name != name && !ListenerSettings.Covers(definition.Name)))

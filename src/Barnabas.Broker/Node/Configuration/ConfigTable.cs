@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Metadata.Rules;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -61,11 +62,11 @@ public sealed class ConfigTable
 
     /// <summary>
     /// Like <see cref="TryFind"/>, but also accepts <c>listener.name.{listener}.{key}</c> and <c>listener.name.{listener}.{mechanism}.{key}</c>, which override
-    /// <c>{key}</c> for one listener.
+    /// <c>{key}</c> for one listener, and the keys of rules for topics, which share one definition.
     /// </summary>
     public bool TryFindWithListenerPrefix(string name, [NotNullWhen(true)] out ConfigDefinition? definition)
     {
-        if (TryFind(name, out definition))
+        if (TryFind(TopicRule.IsKey(name) ? TopicRule.Family : name, out definition))
         {
             return true;
         }

@@ -16,9 +16,9 @@ internal static class ProtectiveSettings
     private static readonly Dictionary<string, string> Plugins = new(StringComparer.Ordinal)
     {
         [ServerConfigs.CreateTopicPolicyClassName.Name] =
-            "so topics would be created unchecked. Remove the key; ACLs can limit who creates topics",
+            $"so topics would be created unchecked. Remove the key, and set rules for topics: see {TopicRuleSettings.Page}",
         [ServerConfigs.AlterConfigPolicyClassName.Name] =
-            "so configurations would be changed unchecked. Remove the key; ACLs can limit who changes them",
+            $"so configurations would be changed unchecked. Remove the key, and set rules for topics: see {TopicRuleSettings.Page}",
         [QuotasConfigs.ClientQuotaCallbackClass.Name] =
             "so its quotas would not apply. Remove the key, and set quotas with barnabas configs",
         [SecurityProviders.Name] = "so the system's cryptography would be used instead. Remove the key",
@@ -34,6 +34,11 @@ internal static class ProtectiveSettings
             {
                 yield return error;
             }
+        }
+
+        foreach (string key in layers.File.Keys.Where(TopicRuleSettings.IsOfFamily))
+        {
+            yield return TopicRuleSettings.Misplaced(key);
         }
 
         if (!configuration.ZooKeeper.IsMode)

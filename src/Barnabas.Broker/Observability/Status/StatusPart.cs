@@ -34,6 +34,7 @@ internal sealed class StatusPart : BackgroundPart
         _partitions = partitions;
         _onsets = new Onsets(node.Time);
         node.Checks.AddInstant("restores", inspection => RestoreCheck.Run(inspection, metadata.Image));
+        node.Checks.AddInstant("the rules for topics", inspection => RuleCheck.Run(inspection, metadata, node.Current.Value));
         if (metadata is QuorumMetadata quorum)
         {
             node.Checks.AddInstant("the quorum", new QuorumCheck(node.Options, quorum).Run);

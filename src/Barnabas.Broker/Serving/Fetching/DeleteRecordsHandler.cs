@@ -4,6 +4,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using PartitionResult = Barnabas.Protocol.Messages.DeleteRecordsResponse.DeleteRecordsPartitionResult;
@@ -68,6 +69,13 @@ public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler
         if (TopicName.IsInternal(topic) || TieringGuards.CheckDeletion(Image(), topic).IsFailure)
         {
             result.ErrorCode = ErrorCode.InvalidTopicException;
+            return null;
+        }
+
+        MetadataImage image = Image();
+        if (image.Topics.Find(topic) is { } known && TopicRules.Of(image).CheckRecordDeletion(TopicShape.Of(image, known)).IsFailure)
+        {
+            result.ErrorCode = ErrorCode.PolicyViolation;
             return null;
         }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -9,11 +10,13 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Configs;
 
-/// <summary>Decides on changes to dynamic configuration. Stateless: the image is the state.</summary>
+/// <summary>Decides on changes to dynamic configuration. The image is the state; owned by the controller's loop.</summary>
 internal sealed class ConfigControl(IConfigValidator validator)
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
     private const string CordonedLogDirs = "cordoned.log.dirs";
+
+    public TopicDefaults TopicDefaults { get; } = new(validator);
 
     public ControllerResult<IncrementalAlterConfigsResponse> IncrementalAlter(MetadataImage image, IncrementalAlterConfigsRequest request)
     {
@@ -309,7 +312,9 @@ internal sealed class ConfigControl(IConfigValidator validator)
         ApiError error = validator.Validate(resource, after, before);
         if (!error.IsFailure && resource.Type == ConfigResourceType.Topic && image.Topics.Find(resource.Name) is { } topic)
         {
-            return TieringGuards.CheckSettings(image, topic, before, after);
+            TopicShape shape = TopicShape.Of(image, topic) with { Defaults = TopicDefaults.In(image) };
+            error = TieringGuards.CheckSettings(image, topic, before, after);
+            return error.IsFailure ? error : TopicRules.Of(image).CheckChange(shape, shape with { Settings = after });
         }
 
         return error.IsFailure || isNew ? error : RequireExistence(image, resource);

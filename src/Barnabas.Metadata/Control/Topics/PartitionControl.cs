@@ -1,5 +1,6 @@
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -57,6 +58,12 @@ internal sealed class PartitionControl(ReplicaAssignment assignment, ClockEpochs
             return new ApiError(
                 ErrorCode.InvalidPartitions,
                 $"The topic {topic.Name} currently has {current} partition(s); {request.Count} would not be an increase.");
+        }
+
+        var shape = TopicShape.Of(image, topic);
+        if (TopicRules.Of(image).CheckChange(shape, shape with { Partitions = request.Count }) is { IsFailure: true } breach)
+        {
+            return breach;
         }
 
         int additional = request.Count - current;

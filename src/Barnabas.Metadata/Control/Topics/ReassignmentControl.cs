@@ -1,5 +1,6 @@
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -104,6 +105,12 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
         ApiError error = asked.Replicas is { } target
             ? Begin(image, partition, target, allowsReplicationFactorChange, change)
             : Cancel($"{name}:{asked.PartitionIndex}", partition, change);
+        if (!error.IsFailure && asked.Replicas is { Count: var replicas } && replicas != TopicShape.ReplicasOf(partition))
+        {
+            TopicShape shape = TopicShape.Of(image, topic) with { Replicas = TopicShape.ReplicasOf(partition) };
+            error = TopicRules.Of(image).CheckChange(shape, shape with { Replicas = replicas });
+        }
+
         if (!error.IsFailure && change.Build() is { } record)
         {
             records.Add(record);

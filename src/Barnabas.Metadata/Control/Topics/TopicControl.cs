@@ -1,6 +1,7 @@
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
@@ -14,7 +15,9 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
     /// <summary>The maximum number of new partitions that one request may ask for, because they are appended as one batch.</summary>
     internal const int MaxPartitionsPerRequest = 10_000;
 
-    public ControllerResult<CreateTopicsResponse> Create(MetadataImage image, CreateTopicsRequest request, PartitionAdmission? admit)
+    /// <summary>If the request's only topic replaces another, the rules judge it as a change of that one.</summary>
+    public ControllerResult<CreateTopicsResponse> Create(
+        MetadataImage image, CreateTopicsRequest request, PartitionAdmission? admit, TopicShape? replaced = null)
     {
         var response = new CreateTopicsResponse();
         HashSet<string> duplicates = Duplicates(request.Topics.Select(t => t.Name));
@@ -34,7 +37,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
         CaseInsensitiveNames? names = options.IgnoresCase ? new(image.Topics, options.IsNameReserved) : null;
         foreach (CreateTopicsRequest.CreatableTopic topic in topics)
         {
-            ApiError error = CreateOne(image, topic, names, admit, records, out CreateTopicsResponse.CreatableTopicResult? created);
+            ApiError error = CreateOne(image, topic, replaced, names, admit, records, out CreateTopicsResponse.CreatableTopicResult? created);
             response.Topics.Add(created ?? Failure(topic.Name, error));
         }
 
@@ -87,6 +90,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
     private ApiError CreateOne(
         MetadataImage image,
         CreateTopicsRequest.CreatableTopic topic,
+        TopicShape? replaced,
         CaseInsensitiveNames? names,
         PartitionAdmission? admit,
         List<VersionedRecord> records,
@@ -118,6 +122,13 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
         if (TieringGuards.CheckPlacement(image, settings, partitions) is { IsFailure: true } lack)
         {
             return lack;
+        }
+
+        var defaults = configs.TopicDefaults.In(image);
+        var shape = new TopicShape(topic.Name, partitions.Count, partitions[0].Replicas.Length, settings) { Defaults = defaults };
+        if (TopicRules.Of(image).CheckChange(replaced is null ? null : replaced with { Defaults = defaults }, shape) is { IsFailure: true } breach)
+        {
+            return breach;
         }
 
         if (admit?.Invoke(partitions.Count) is { IsFailure: true } refusal)

@@ -1,5 +1,6 @@
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
@@ -66,6 +67,7 @@ internal sealed class TopicDeletion(ControllerOptions options)
         {
             TopicImage topic = image.Topics.ById[result.TopicId];
             ApiError guard = TieringGuards.CheckDeletion(image, topic.Name);
+            guard = guard.IsFailure ? guard : TopicRules.Of(image).CheckDeletion(TopicShape.Of(image, topic));
             if ((guard.IsFailure ? guard : admit?.Invoke(topic.Partitions.Length)) is { IsFailure: true } refusal)
             {
                 (result.ErrorCode, result.ErrorMessage) = refusal;

@@ -1,5 +1,6 @@
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
@@ -36,8 +37,13 @@ internal sealed class TopicSuccession(TopicControl topics, TopicDeletion deletio
             return Refuse(request, error);
         }
 
-        IReadOnlyList<PartitionRegistration> removed = image.Topics.Find(wanted.Name)?.Partitions ?? [];
-        var created = topics.Create(image.After(removal), request, admit is null ? null : count => admit(count + removed.Count));
+        TopicImage? replaced = image.Topics.Find(wanted.Name);
+        IReadOnlyList<PartitionRegistration> removed = replaced?.Partitions ?? [];
+        var created = topics.Create(
+            image.After(removal),
+            request,
+            admit is null ? null : count => admit(count + removed.Count),
+            replaced is null ? null : TopicShape.Of(image, replaced));
         if (created.Records.Count == 0)
         {
             return created;

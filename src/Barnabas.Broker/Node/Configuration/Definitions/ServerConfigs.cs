@@ -65,6 +65,10 @@ internal static class ServerConfigs
         Theme.Int("max.request.partition.size.limit", Medium).Default(2000).AtLeast(1).ActedOn()
             .Doc("Most partitions in one response to DescribeTopicPartitions.");
 
+    public static readonly ConfigKey<string?> TopicRule =
+        Theme.String(Barnabas.Metadata.Rules.TopicRule.Family, Medium, ClusterWide).Internal().ActedOn()
+            .Doc("With a dot and a name appended: a rule for topics. Set it only for the whole running cluster, with barnabas rules.");
+
     public static readonly ConfigKey<string?> CreateTopicPolicyClassName =
         Theme.Class("create.topic.policy.class.name", Low).ActedOn()
             .Doc("Java class that may refuse to create a topic. A node does not start with one.");

@@ -1,0 +1,27 @@
+using Barnabas.Protocol.Patterns;
+
+namespace Barnabas.Metadata.Rules;
+
+/// <summary>A pattern that the whole name must match. Thread-safe.</summary>
+internal sealed record NameDemand(string Text, TopicPattern Pattern) : Demand(TopicShape.NameKey)
+{
+    /// <summary>The controller's loop visits each instruction at most once for each character of a new name.</summary>
+    internal const int MaxInstructions = 600;
+
+    public override string Allowed => $"match {Text}";
+
+    /// <exception cref="FormatException">The text is no usable pattern.</exception>
+    public static NameDemand Parse(string text)
+    {
+        if (!TopicPattern.TryParse(text, out TopicPattern? pattern, out string error))
+        {
+            throw new FormatException($"name is not a regular expression in RE2 syntax: {error}.");
+        }
+
+        return pattern.Instructions <= MaxInstructions
+            ? new NameDemand(text, pattern)
+            : throw new FormatException("The pattern for name is too large. Use + or * instead of long counted repetitions.");
+    }
+
+    public override bool IsMetBy(string? value) => value is not null && Pattern.Matches(value);
+}
