@@ -249,7 +249,13 @@ public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDispo
 
         FlushSoon();
         _term?.Complete(_committedOffset);
-        _metadata.SnapshotIfDue();
+        if (_metadata.IsSnapshotDue)
+        {
+            // The quorum may be replacing the log, and a snapshot of the old image must not be written beside the new log.
+            _quorum.AwaitStep();
+            _quorum.DeliverNews();
+            _metadata.SnapshotIfDue();
+        }
     }
 
     private void FlushSoon()

@@ -42,6 +42,19 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     /// <summary>Completes when no snapshot is being written.</summary>
     public Task Snapshots { get; private set; } = Task.CompletedTask;
 
+    /// <summary>Whether enough was replayed since the last snapshot, or that one is too old, and the next can start.</summary>
+    public bool IsSnapshotDue
+    {
+        get
+        {
+            bool isDue = _bytesSinceSnapshot >= options.MaxBytesBetweenSnapshots
+                || (options.MaxSnapshotIntervalMs > 0 && _bytesSinceSnapshot > 0 && Now - _lastSnapshotMs >= options.MaxSnapshotIntervalMs);
+
+            // The image does not have the records of an open transaction, so a snapshot of it would lose them.
+            return isDue && Snapshots.IsCompleted && !_replay.InTransaction;
+        }
+    }
+
     private long Now => time.MonotonicMs;
 
     public void Subscribe(IMetadataPublisher publisher) => _publishers.Add(publisher);
@@ -109,13 +122,10 @@ internal sealed class MetadataFollower(ControllerLoopOptions options, IQuorum qu
     /// <summary>Publishes unchanged partitions again, for subscribers that could not apply them the first time.</summary>
     public void PublishAgain(IReadOnlyCollection<(Guid TopicId, int Partition)> partitions) => Publish(WholeImage.Repeat(_image, partitions));
 
-    /// <summary>Starts to write a snapshot on another thread if enough was replayed since the last one, or if that one is too old.</summary>
+    /// <summary>Starts to write a snapshot on another thread if <see cref="IsSnapshotDue"/>.</summary>
     public void SnapshotIfDue()
     {
-        bool isDue = _bytesSinceSnapshot >= options.MaxBytesBetweenSnapshots
-            || (options.MaxSnapshotIntervalMs > 0 && _bytesSinceSnapshot > 0 && Now - _lastSnapshotMs >= options.MaxSnapshotIntervalMs);
-        // The image does not have the records of an open transaction, so a snapshot of it would lose them.
-        if (isDue && Snapshots.IsCompleted && !_replay.InTransaction)
+        if (IsSnapshotDue)
         {
             _bytesSinceSnapshot = 0;
             _lastSnapshotMs = Now;

@@ -76,12 +76,18 @@ internal sealed class QuorumLoop(IQuorum quorum, Lock gate, Threads threads, Tim
         if (quorum.Leader != Leader)
         {
             // Other threads already know of the new leader, and its report is about to be queued.
-            gate.Enter();
-            gate.Exit();
+            AwaitStep();
             DeliverQueued();
         }
 
         _failure?.Throw();
+    }
+
+    /// <summary>Waits until the quorum has finished its current step, and has queued the news of that step.</summary>
+    public void AwaitStep()
+    {
+        gate.Enter();
+        gate.Exit();
     }
 
     /// <summary>Returns -1 and appends nothing if the term is over. The next <see cref="DeliverNews"/> then says why.</summary>
