@@ -49,6 +49,7 @@ internal sealed class GroupUndo(RestoreSite site, Confirmation confirmation)
 
         Run.Results.Tell($"Restore point {point.Round} has the offsets of {Group} as of {when}. Records that it read later are read again.");
         Run.Results.Show(SeekText.ListingOf(steps), isWide: false);
+        await Run.Results.FlushAsync(Run.Cancellation).ConfigureAwait(false);
         Run.Context.Error.WriteLines(
         [
             .. from step in steps
