@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Net;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;
