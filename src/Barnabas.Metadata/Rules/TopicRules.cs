@@ -55,8 +55,9 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
             return ApiError.None;
         }
 
-        // A copy loses its records at its source's request.
-        if (before is { IsCopy: false } && after.IsCopy && ProtectorOf(after.Name) is { } protector)
+        // A copy loses its records at its source's request, and an unfinished restore can be deleted.
+        bool losesProtection = (before is { IsCopy: false } && after.IsCopy) || (before is { IsRestoring: false } && after.IsRestoring);
+        if (losesProtection && ProtectorOf(after.Name) is { } protector)
         {
             return Protects(protector, after.Name, "replaced by a copy");
         }
@@ -68,7 +69,7 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
 
     /// <summary>An unfinished restore can be cancelled, because the backup has all of its records.</summary>
     public ApiError CheckDeletion(TopicShape topic) =>
-        ProtectorOf(topic.Name) is { } rule && !(topic.IsCopy && topic.Mark?.SourceCluster == MirrorSetting.Backup)
+        ProtectorOf(topic.Name) is { } rule && !topic.IsRestoring
             ? Protects(rule, topic.Name, "deleted or replaced")
             : ApiError.None;
 

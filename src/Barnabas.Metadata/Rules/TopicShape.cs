@@ -26,6 +26,9 @@ internal sealed record TopicShape(string Name, int Partitions, int Replicas, IRe
     /// <summary>Whether all records come from a backup or another cluster.</summary>
     public bool IsCopy => Mark is { IsOriginal: false };
 
+    /// <summary>Whether all records come from a backup.</summary>
+    public bool IsRestoring => Mark is { IsOriginal: false, SourceCluster: MirrorSetting.Backup };
+
     public static TopicShape Of(MetadataImage image, TopicImage topic) => new(
         topic.Name,
         topic.Partitions.Length,

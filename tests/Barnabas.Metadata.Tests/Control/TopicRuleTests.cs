@@ -129,6 +129,31 @@ public sealed class TopicRuleTests
         Assert.Equal(ErrorCode.None, Delete(new() { Name = "orders" }));
     }
 
+    [Fact]
+    public void A_protected_mirror_topic_cannot_pose_as_an_unfinished_restore()
+    {
+        _cluster.Create("orders", configs: (MirrorSetting.Key, $"{new MirrorSetting("main", "x", Guid.Empty)}"));
+        SetRule("protected=true");
+
+        Assert.Equal(ErrorCode.PolicyViolation, Set("orders", MirrorSetting.Key, $"{new MirrorSetting(MirrorSetting.Backup, "x", Guid.Empty)}"));
+        Assert.Equal(ErrorCode.PolicyViolation, Delete(new() { Name = "orders" }));
+        Assert.Equal(ErrorCode.None, Set("orders", MirrorSetting.Key, MirrorSetting.Ended));
+    }
+
+    [Fact]
+    public void The_older_request_keeps_the_rules_that_it_does_not_name()
+    {
+        _cluster.Assign("orders", [1]);
+        SetRule("protected=true");
+        var request = new AlterConfigsRequest
+        {
+            Resources = [new() { ResourceType = 4, ResourceName = "", Configs = [new() { Name = "min.insync.replicas", Value = "1" }] }],
+        };
+
+        Assert.Equal(ErrorCode.None, _cluster.Apply(_cluster.Controller.AlterConfigs(request)).Responses[0].ErrorCode);
+        Assert.Equal(ErrorCode.PolicyViolation, Delete(new() { Name = "orders" }));
+    }
+
     private void SetRule(string terms) => _cluster.Configure(ConfigResource.ClusterDefault, "barnabas.topic.rule.team", terms);
 
     private ErrorCode Delete(DeleteTopicsRequest.DeleteTopicState topic) =>

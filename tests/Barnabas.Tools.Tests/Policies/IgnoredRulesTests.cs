@@ -1,4 +1,6 @@
+using Barnabas.Broker.Configuration;
 using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Images;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
@@ -60,6 +62,15 @@ public sealed class IgnoredRulesTests
             await SendAsync(port, new BrokerHeartbeatRequest { BrokerId = 7, BrokerEpoch = epoch, CurrentMetadataOffset = epoch, WantFence = wantsFence });
             await Wait.UntilAsync(() => Task.FromResult(cluster.Broker.Image.Cluster.Broker(7)!.Fenced == wantsFence));
         }
+    }
+
+    [Fact]
+    public void A_rule_is_refused_if_a_dedicated_controller_cannot_register()
+    {
+        Dictionary<string, string> settings = new() { ["barnabas.topic.rule.all"] = "protected=true" };
+
+        Assert.False(MetadataImage.Empty.Features.MetadataVersion.SupportsControllerRegistration);
+        Assert.Contains("3.7-IV0", TopicRuleSettings.ErrorOf(MetadataImage.Empty, voters: [1], ConfigResource.ClusterDefault, settings));
     }
 
     private static async Task SendAsync(int port, IRequest request, short version = 0)

@@ -111,6 +111,20 @@ public sealed class RulesToolTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_cluster_wide_default_is_judged_for_the_topics_that_inherit_it()
+    {
+        const string Lower = "configs --alter --broker-defaults --add-config log.retention.ms=30000";
+        await _cluster.CreateTopicAsync("prod.orders");
+        await _cluster.CreateTopicAsync("test.orders");
+        await _cluster.ChangeRulesAsync("set production prefix=prod. retention.ms=1d.. replicas=3..");
+
+        Assert.Contains("prod.orders: retention.ms must be at least 86400000, not 30000", (await _person.TryAsync(Lower)).Failed().Error);
+        await _person.RunAsync("configs --alter --broker-defaults --add-config log.retention.ms=86400000");
+        await _person.RunAsync("topics set prod.orders retention=2d");
+        await _person.RunAsync(Lower);
+    }
+
+    [Fact]
     public async Task Automatic_creation_obeys_and_the_exemptions_of_the_manual_let_Streams_and_Connect_work()
     {
         await _cluster.ChangeRulesAsync("set all name=prod\\..* retention.ms=1d..30d except=*-changelog|*-repartition|connect-*");

@@ -70,7 +70,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
     private string? ErrorOfRules(ConfigAlteration alteration)
     {
         MetadataImage current = image();
-        var values = alteration.Replaces ? ConfigurationsImage.NoValues : current.Configurations.Of(alteration.Resource);
+        var values = current.Configurations.Of(alteration.Resource);
         foreach (var change in alteration.Changes.Where(static change => TopicRuleSettings.IsOfFamily(change.Name)))
         {
             values = change.Operation == ConfigOperation.Delete ? values.Remove(change.Name) : values.SetItem(change.Name, change.Value!);

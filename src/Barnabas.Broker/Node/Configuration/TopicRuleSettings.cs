@@ -49,6 +49,12 @@ internal static class TopicRuleSettings
             return "Rules for topics need a cluster in KRaft mode. Finish the migration from ZooKeeper first.";
         }
 
+        if (!image.Features.MetadataVersion.SupportsControllerRegistration && !voters.All(image.Cluster.Brokers.ContainsKey))
+        {
+            return "Dedicated controllers can say that they enforce rules only with metadata.version 3.7-IV0 or later. "
+                + "Upgrade metadata.version with barnabas features.";
+        }
+
         return TopicRules.NodesThatIgnore(image.Cluster, voters) is [_, ..] nodes
             ? $"The rule would be ignored by Apache Kafka or an earlier release on {StatusWords.Named("node", nodes)}. Upgrade all nodes first."
             : null;

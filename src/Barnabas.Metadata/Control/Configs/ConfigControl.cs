@@ -228,6 +228,10 @@ internal sealed class ConfigControl(IConfigValidator validator)
         return ApiError.None;
     }
 
+    /// <summary>A tool that does not know these keys must neither open a copy to local writers nor lift the rules.</summary>
+    private static bool IsGuard(ConfigResource resource, string key) =>
+        resource.Type == ConfigResourceType.Topic ? key == MirrorSetting.Key : resource == ConfigResource.ClusterDefault && TopicRule.IsKey(key);
+
     private static string EditList(string? current, ConfigChange change)
     {
         List<string> parts = [.. (current ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)];
@@ -250,12 +254,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
     {
         ImmutableSortedDictionary<string, string> before = image.Configurations.Of(resource);
         ImmutableSortedDictionary<string, string> after = ConfigurationsImage.NoValues.AddRange(configs.Select(c => KeyValuePair.Create(c.Name, c.Value!)));
-        if (resource.Type == ConfigResourceType.Topic && !after.ContainsKey(MirrorSetting.Key) && before.TryGetValue(MirrorSetting.Key, out string? mirror))
-        {
-            // A tool that does not know the key must not open a copy to local writers.
-            after = after.Add(MirrorSetting.Key, mirror);
-        }
-
+        after = before.Where(setting => IsGuard(resource, setting.Key)).ToImmutableSortedDictionary(StringComparer.Ordinal).SetItems(after);
         List<VersionedRecord> changed = [];
         foreach ((string name, string value) in after)
         {
@@ -315,6 +314,11 @@ internal sealed class ConfigControl(IConfigValidator validator)
             TopicShape shape = TopicShape.Of(image, topic) with { Defaults = TopicDefaults.In(image) };
             error = TieringGuards.CheckSettings(image, topic, before, after);
             return error.IsFailure ? error : TopicRules.Of(image).CheckChange(shape, shape with { Settings = after });
+        }
+
+        if (!error.IsFailure && resource == ConfigResource.ClusterDefault)
+        {
+            return TopicDefaults.CheckChange(image, after);
         }
 
         return error.IsFailure || isNew ? error : RequireExistence(image, resource);

@@ -1,4 +1,7 @@
+using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Rules;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Metadata.Control.Configs;
 
@@ -13,10 +16,36 @@ internal sealed class TopicDefaults(IConfigValidator validator)
         if (!ReferenceEquals(_source, image.Configurations))
         {
             _source = image.Configurations;
-            _values = validator.DescribeTopic(_source, ConfigurationsImage.NoValues)
-                .ToDictionary(static entry => entry.Name, static entry => entry.Value);
+            _values = Describe(_source);
         }
 
-        return _values.GetValueOrDefault(key) ?? validator.Default(ConfigResourceType.Topic, key);
+        return ValueOf(_values, key);
     };
+
+    /// <summary>Judges new cluster-wide settings as a change of each topic that inherits them.</summary>
+    public ApiError CheckChange(MetadataImage image, ImmutableSortedDictionary<string, string> clusterSettings)
+    {
+        TopicRules rules = TopicRules.Of(image);
+        if (rules.IsEmpty)
+        {
+            return ApiError.None;
+        }
+
+        var changed = Describe(new(image.Configurations.Resources.SetItem(ConfigResource.ClusterDefault, clusterSettings)));
+        Func<string, string?> before = In(image), after = key => ValueOf(changed, key);
+        if (changed.Keys.All(key => before(key) == after(key)))
+        {
+            return ApiError.None;
+        }
+
+        return image.Topics.ById.Values.Select(topic => TopicShape.Of(image, topic))
+            .Select(shape => rules.CheckChange(shape with { Defaults = before }, shape with { Defaults = after }))
+            .FirstOrDefault(static error => error.IsFailure, ApiError.None);
+    }
+
+    private Dictionary<string, string?> Describe(ConfigurationsImage configurations) =>
+        validator.DescribeTopic(configurations, ConfigurationsImage.NoValues).ToDictionary(static entry => entry.Name, static entry => entry.Value);
+
+    private string? ValueOf(Dictionary<string, string?> values, string key) =>
+        values.GetValueOrDefault(key) ?? validator.Default(ConfigResourceType.Topic, key);
 }
