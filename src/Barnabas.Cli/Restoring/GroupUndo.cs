@@ -1,7 +1,6 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Restoring;
 using Barnabas.Client;
-using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Operations.Offsets;
 using Barnabas.Protocol.Errors;
