@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Barnabas.Broker.Checks;
 using Barnabas.Broker.Status;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Producing;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.OwnMessages;
 using Barnabas.Testing;
@@ -31,10 +32,16 @@ public sealed class RestoreProblemTests
         RestoreCheck.Run(inspection, cluster.Broker.Image);
         Assert.Empty(inspection.Problems);
 
-        await using var producer = cluster.CreateProducer<string, string>();
-        var refusal = await Assert.ThrowsAnyAsync<KafkaException>(async () => await producer.SendAsync(new("orders", "key", "value")));
-        Assert.Contains("`barnabas undo orders --config FILE`", refusal.Message);
-        Assert.DoesNotContain("mirror", refusal.Message);
+        // The producer retries until its timeout, which may pass before the first response on a busy machine.
+        var hurried = new ProducerOptions { LingerMs = 0, RequestTimeoutMs = 500, DeliveryTimeoutMs = 500 };
+        await using var producer = cluster.CreateProducer<string, string>(hurried);
+        string told = "";
+        await Poll.UntilAsync("the broker's reason", TimeSpan.FromMinutes(1), async () =>
+        {
+            told = (await Assert.ThrowsAnyAsync<KafkaException>(() => producer.SendAsync(new("orders", "key", "value")))).Message;
+            return told.Contains("`barnabas undo orders --config FILE`", StringComparison.Ordinal);
+        });
+        Assert.DoesNotContain("mirror", told);
 
         await person.RunAsync($"topics set orders {MirrorSetting.Key}=default");
         await person.SeesNoProblemAsync();

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Rules;
-using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Metadata.Control.Configs;
 
