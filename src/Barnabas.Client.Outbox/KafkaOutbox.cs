@@ -40,6 +40,7 @@ public sealed class KafkaOutbox<TKey, TValue>
     /// Nothing is written before <c>SaveChanges</c>. The record gets the header <c>outbox.id</c>, a GUID by
     /// which consumers can recognize duplicates, the current trace context, and the current time unless it has a timestamp.
     /// </summary>
+    /// <remarks>The record keeps its partition, timestamp and headers.</remarks>
     /// <param name="context">Its model must have the outbox: see <see cref="KafkaOutboxModelBuilderExtensions.AddKafkaOutbox"/>.</param>
     /// <param name="record">The record to send.</param>
     /// <param name="cancellation">Passed to asynchronous serializers.</param>

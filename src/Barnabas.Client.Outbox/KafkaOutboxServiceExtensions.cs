@@ -21,6 +21,11 @@ public static class KafkaOutboxServiceExtensions
     /// Runs a relay that sends the records of <typeparamref name="TContext"/>'s outbox and then deletes them. Any number of instances may run one: a single
     /// relay is active, and the others stand by.
     /// </summary>
+    /// <remarks>
+    /// The relay's statements run under a span that is not sampled, so its polls leave no traces with OpenTelemetry's
+    /// default sampler. The statements are logged at Debug, unless the context gets its logger factory in
+    /// <c>OnConfiguring</c>, after the relay's registration, or from an internal service provider.
+    /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     /// <exception cref="InvalidOperationException">A relay for this context has already been added.</exception>
     public static IServiceCollection AddKafkaOutboxRelay<TContext>(this IServiceCollection services, OutboxRelayOptions? options = null)
@@ -64,6 +69,25 @@ public static class KafkaOutboxServiceExtensions
     /// record was handled commit together, and a record that has a note is not handled again. Changes that the handler has not
     /// saved are saved for it.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The transaction begins after the service's filters have run, so a filter can select the tenant. The transaction
+    /// is open while the handler runs. On SQLite, which has one writer, handlers therefore take turns. If two instances
+    /// handle a record at once, both run the handler, and one commits.
+    /// </para>
+    /// <para>
+    /// The context's own retries are off inside the transaction. The service's <c>Retries</c> repeat the whole attempt.
+    /// If the database is down, the service pauses.
+    /// </para>
+    /// <para>
+    /// Each instance removes expired notes every five minutes, from the context's database or from those that
+    /// <see cref="AddKafkaOutboxDatabases"/> lists.
+    /// </para>
+    /// <para>
+    /// The host does not start with a handler of batches, a <c>TransactionalProducer</c>, or a context that is not
+    /// scoped.
+    /// </para>
+    /// </remarks>
     /// <param name="builder">A hosted consumer of single records, or a queue service.</param>
     /// <param name="context">The type of a scoped <see cref="DbContext"/> whose model calls <c>AddKafkaInbox</c>.</param>
     /// <param name="retention">How long a note is kept, and so how late a duplicate is recognized; 14 days if null.</param>
@@ -88,9 +112,17 @@ public static class KafkaOutboxServiceExtensions
     }
 
     /// <summary>
-    /// Checks the outbox of <typeparamref name="TContext"/>: degraded if a record was refused or is overdue, or if this instance's relay is retrying after a
-    /// failure; unhealthy if that relay is not running. Instances without a relay can use it too.
+    /// Checks the outbox of <typeparamref name="TContext"/>. The check reads the table, so it also works in instances
+    /// that stand by or have no relay.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The check is degraded if a record is refused, if a record has waited longer than <paramref name="maxDelay"/>, or
+    /// if a record has waited ten seconds while this instance's relay is failing. It is also degraded if the table
+    /// cannot be read within ten seconds. It is unhealthy if this instance has a relay that is not running.
+    /// </para>
+    /// <para>Its data has <c>refused</c>, a count, and <c>delay</c>, the age of the oldest waiting record.</para>
+    /// </remarks>
     /// <param name="builder">The application's health checks.</param>
     /// <param name="name">Name of the check. If the default is taken, the context's name is appended to it.</param>
     /// <param name="maxDelay">How long a record may wait before it is overdue; 30 seconds if null.</param>

@@ -20,13 +20,39 @@ public static class SchemaDeserializers
         /// Avro. A generated class reads every version that its own schema can read. A <c>GenericRecord</c> has the writer's schema. <c>ISpecificRecord</c>
         /// gives the generated class that is named like the writer's record.
         /// </summary>
+        /// <remarks>
+        /// <para>
+        /// A class reads every version that the registry calls compatible. It gets defaults for missing fields, finds
+        /// renamed ones by their aliases, and skips unknown ones.
+        /// </para>
+        /// <para>
+        /// In a <c>GenericRecord</c>, a name that Apache.Avro refuses is escaped: <c>order-id</c> becomes
+        /// <c>order_x2Did</c>.
+        /// </para>
+        /// </remarks>
         public static IAsyncDeserializer<T?> Avro<T>(SchemaRegistryOptions? registry = null) => new RegistryDeserializer<T>(new AvroReading<T>(), registry);
 
         /// <summary>Protobuf. A record of a message with another name is unreadable.</summary>
+        /// <remarks>
+        /// <para>Other versions are read by field number. Use <c>BySchema</c> for a topic with several messages.</para>
+        /// <para>
+        /// Serializers number a nested message differently if a <c>map</c> comes before it. This deserializer reads
+        /// both ways, so it can mistake the message declared before <typeparamref name="T"/> for a
+        /// <typeparamref name="T"/>. Declare nested messages first.
+        /// </para>
+        /// <para>
+        /// <c>@kafkajs/confluent-schema-registry</c> writes Protobuf without message indexes, so only that library can
+        /// read its records.
+        /// </para>
+        /// </remarks>
         public static IAsyncDeserializer<T?> Protobuf<T>(SchemaRegistryOptions? registry = null)
             where T : class, IMessage, new() => new RegistryDeserializer<T>(new ProtobufReading<T>(), registry);
 
         /// <summary>JSON by System.Text.Json. It needs no registry, and does not validate.</summary>
+        /// <remarks>
+        /// Other versions are read by property name. Without the registry, it does not warn of the rules of data
+        /// contracts.
+        /// </remarks>
         public static IDeserializer<T?> JsonSchema<T>(JsonSerializerOptions? json = null) => new FramedJsonDeserializer<T>(Deserializers.Json<T>(json));
 
         /// <summary>

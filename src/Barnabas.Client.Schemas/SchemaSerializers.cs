@@ -20,10 +20,27 @@ public static class SchemaSerializers
         public static IAsyncSerializer<T?> Avro<T>(SchemaRegistryOptions? registry = null) => new RegistrySerializer<T>(new AvroWriting<T>(), registry);
 
         /// <summary>Protobuf, for a class that <c>protoc</c> has generated. The files that it imports are registered under their names.</summary>
+        /// <remarks>
+        /// Declare nested messages before any <c>map</c> field. Serializers number a nested message differently if a
+        /// <c>map</c> comes before it, and Confluent's deserializer for JavaScript then cannot read these records.
+        /// </remarks>
         public static IAsyncSerializer<T?> Protobuf<T>(SchemaRegistryOptions? registry = null)
             where T : class, IMessage => new RegistrySerializer<T>(new ProtobufWriting<T>(), registry);
 
         /// <summary>JSON by System.Text.Json, with a JSON Schema that is derived from the type.</summary>
+        /// <remarks>
+        /// <para>
+        /// A derived schema is closed, so under <c>BACKWARD</c> a class can gain optional properties but lose none.
+        /// Constructor parameters without a default are required, unless the options or an attribute may leave them
+        /// out. Items may be null unless they are declared not to be. With <c>ReferenceHandler.Preserve</c>, the schema
+        /// allows anything.
+        /// </para>
+        /// <para>
+        /// Values are not validated, so a null in a property that is not nullable breaks the schema;
+        /// <c>RespectNullableAnnotations</c> refuses it. In an enum that is written by name, so does an unnamed value
+        /// other than 0; <c>allowIntegerValues: false</c> refuses it.
+        /// </para>
+        /// </remarks>
         public static IAsyncSerializer<T?> JsonSchema<T>(JsonSerializerOptions? json = null, SchemaRegistryOptions? registry = null) =>
             new RegistrySerializer<T>(new JsonWriting<T>(json), registry);
     }

@@ -90,6 +90,10 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
     /// Adds a handler that gets many records at a time. It must be the service's only handler, and a queue service cannot have
     /// one. It is registered as a scoped service unless it is registered already.
     /// </summary>
+    /// <remarks>
+    /// The host does not start if the service also has a filter, or one of the options <c>Concurrency</c>,
+    /// <c>Retries</c>, <c>RetryTopicDelays</c>, <c>DeadLetters</c> and <c>RetryIf</c>.
+    /// </remarks>
     public ConsumerServiceBuilder<TKey, TValue> HandleBatches<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
         where THandler : class, IBatchHandler<TKey, TValue>

@@ -8,17 +8,26 @@ using Barnabas.Threading;
 namespace Barnabas.Client.Hosting.Consuming;
 
 /// <summary>Options of a hosted consumer. Immutable.</summary>
+/// <remarks>
+/// The host does not start if the consumer has interceptors and handlers of single records, unless the service is
+/// exactly-once and has no dead letters.
+/// </remarks>
 public sealed record ConsumerServiceOptions
 {
     /// <summary>The topics to subscribe to, unless there is a <see cref="Pattern"/>.</summary>
     public IReadOnlyCollection<string> Topics { get; init; } = [];
 
     /// <summary>Subscribes to every topic whose name matches, including those created later.</summary>
+    /// <remarks>
+    /// The service looks for added topics and partitions every five seconds, unless you have changed
+    /// <c>metadata.max.age.ms</c>. Raise that key in a cluster with very many topics.
+    /// </remarks>
     public Regex? Pattern { get; init; }
 
     /// <summary>
     /// Creates the listener that is notified of assigned and revoked partitions. Called with the application's services when the service starts.
     /// </summary>
+    /// <remarks>The listener is notified of revoked partitions after their handlers have finished.</remarks>
     public Func<IServiceProvider, IConsumerRebalanceListener>? RebalanceListener { get; init; }
 
     /// <summary>
@@ -26,39 +35,94 @@ public sealed record ConsumerServiceOptions
     /// committed when the handler returns and aborted when it throws. The producer needs a <c>transactional.id</c>, and belongs to this service alone. Called
     /// with the application's services when the service starts.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// A batch of several records is cancelled after 80% of <c>transaction.timeout.ms</c>, and comes again in smaller
+    /// batches.
+    /// </para>
+    /// <para>
+    /// Handlers of single records share their batch's transaction, so each of the <see cref="Retries"/> repeats the
+    /// batch. With <see cref="DeadLetters"/>, the records of a failed batch come again one by one, and that first
+    /// failure does not count. A dead letter is committed together with its record's offset, and without what the
+    /// handler has sent.
+    /// </para>
+    /// <para>
+    /// The host does not start if this option is combined with <see cref="Concurrency"/> or
+    /// <see cref="RetryTopicDelays"/>, or with <see cref="DeadLetters"/> if the producer is not a <c>KafkaProducer</c>.
+    /// </para>
+    /// <para>
+    /// Without this option, an exception from your own producer counts as the handler's failure, but a batch whose own
+    /// transaction is broken by a failover or rebalance is retried.
+    /// </para>
+    /// </remarks>
     public Func<IServiceProvider, ITransactionalProducer>? TransactionalProducer { get; init; }
 
-    /// <summary>The pause after the first failure. It doubles with every consecutive one.</summary>
+    /// <summary>
+    /// The pause after the first failure; 1 second by default. It doubles with every consecutive one.
+    /// </summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest pause.</summary>
+    /// <summary>The longest pause; 30 seconds by default.</summary>
     public TimeSpan RetryPauseMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Names the service in the log and in health checks, and is the service key of its <see cref="ConsumerServiceControl"/>.</summary>
     public string? Name { get; init; }
 
-    /// <summary>How many records are handled at a time. <see cref="Ordering"/> says which stay in order. Only for handlers of single records.</summary>
+    /// <summary>
+    /// How many records are handled at a time; 1 by default. <see cref="Ordering"/> says which stay in order. Only for
+    /// handlers of single records.
+    /// </summary>
+    /// <remarks>
+    /// <para>
+    /// A partition is read up to <c>max.poll.records</c> ahead of its first unfinished record, or 16 times this number
+    /// if that is more. All reading stops while unfinished records take <c>fetch.max.bytes</c>. One poll can exceed
+    /// either limit.
+    /// </para>
+    /// <para>
+    /// If <see cref="RecordOrdering.ByPartition"/> or a few keys leave workers idle, a backlog may be fetched twice. To
+    /// avoid that traffic, raise <c>fetch.max.bytes</c> to twice <c>max.partition.fetch.bytes</c> for each partition.
+    /// </para>
+    /// </remarks>
     public int Concurrency { get; init; } = 1;
 
-    /// <summary>Which records stay in order if <see cref="Concurrency"/> is more than 1.</summary>
+    /// <summary>
+    /// Which records stay in order if <see cref="Concurrency"/> is more than 1. The default is
+    /// <see cref="RecordOrdering.ByKey"/>.
+    /// </summary>
     public RecordOrdering Ordering { get; init; }
 
     /// <summary>
     /// How often a record that has failed is retried in place, after <see cref="RetryPause"/>. The records that have to follow it wait. Only for handlers of
     /// single records.
     /// </summary>
+    /// <remarks>The default is 0. The count starts again after a restart or a rebalance.</remarks>
     public int Retries { get; init; }
 
     /// <summary>
     /// One retry topic for each delay, named <c>{topic}.{group}.retry-1</c> and so on. A record that still fails after its <see cref="Retries"/> moves to the
     /// next of them, and is handled again after the delay. Later records of its key overtake it. Needs <see cref="DeadLetters"/>.
     /// </summary>
+    /// <remarks>
+    /// Retry topics are read from their beginning. A new delay also applies to waiting records, of which each partition
+    /// keeps up to one poll in memory. The delay does not count as a wait in the health check.
+    /// </remarks>
     public IReadOnlyList<TimeSpan> RetryTopicDelays { get; init; } = [];
 
     /// <summary>
     /// Whether a record that still fails after all retries moves to the topic <c>{topic}.{group}.dead-letter</c>. Otherwise it stops the service. Only for
     /// handlers of single records.
     /// </summary>
+    /// <remarks>
+    /// <para>The <c>group.id</c> must be valid as part of a topic's name, or the host does not start.</para>
+    /// <para>
+    /// With a <see cref="Pattern"/>, a topic gets its retry, redrive and dead-letter topics at its first failure. The
+    /// pattern does not match such topics of any group.
+    /// </para>
+    /// <para>
+    /// A deleted topic is created again when a record has to move there. With <c>auto.create.topics.enable</c>, the
+    /// brokers do that first, with their defaults.
+    /// </para>
+    /// </remarks>
     public bool DeadLetters { get; init; }
 
     /// <summary>
@@ -78,6 +142,10 @@ public sealed record ConsumerServiceOptions
     /// How long running handlers may keep other records waiting before the service is degraded: by default 10 seconds, and 20
     /// for batches. If it is set, it also applies to a handler without a <see cref="HandlerTimeout"/> while nothing waits.
     /// </summary>
+    /// <remarks>
+    /// Otherwise a handler that keeps nothing waiting is healthy up to <see cref="HandlerTimeout"/> and
+    /// <c>max.poll.interval.ms</c>.
+    /// </remarks>
     public TimeSpan? SlowHandlerThreshold { get; init; }
 
     /// <summary>How long work may wait without progress. Tests shorten it.</summary>

@@ -4,6 +4,17 @@ using Barnabas.Client.Hosting.Health;
 namespace Barnabas.Client.Hosting.Consuming;
 
 /// <summary>Options of a queue service. Immutable.</summary>
+/// <remarks>
+/// <para>
+/// The service renews a record's lock until it has settled the record, also while it waits for a schema registry or for
+/// its dead-letter topic. If the lock is lost all the same, the handler's token is cancelled.
+/// </para>
+/// <para>
+/// When the host stops, running handlers may finish until its shutdown timeout. Their records are settled, and all
+/// others are released. The host stops if the cluster has no share groups, or if the id belongs to another type of
+/// group.
+/// </para>
+/// </remarks>
 public sealed record QueueServiceOptions
 {
     /// <summary>The topics to subscribe to.</summary>
@@ -12,7 +23,10 @@ public sealed record QueueServiceOptions
     /// <summary>Names the service in the log and in health checks.</summary>
     public string? Name { get; init; }
 
-    /// <summary>How many records are handled at a time. The service acquires no more records than it has free handlers, plus <see cref="Prefetch"/>.</summary>
+    /// <summary>
+    /// How many records are handled at a time; 1 by default. The service acquires no more records than it has free
+    /// handlers, plus <see cref="Prefetch"/>.
+    /// </summary>
     public int Concurrency { get; init; } = 1;
 
     /// <summary>
@@ -26,21 +40,27 @@ public sealed record QueueServiceOptions
     /// How long a handler may take. Then its token is cancelled, and the record fails with a <see cref="TimeoutException"/>, whatever the handler does next.
     /// Until then the record's lock renews itself. <see cref="Timeout.InfiniteTimeSpan"/> removes the limit.
     /// </summary>
+    /// <remarks>
+    /// The default is 5 minutes. A service whose handlers have all timed out without returning leaves its group after
+    /// <c>max.poll.interval.ms</c>.
+    /// </remarks>
     public TimeSpan HandlerTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
     /// How long running handlers may keep other jobs waiting before the service is degraded; 10 seconds by default. If it is
     /// set, it also applies to a handler without a <see cref="HandlerTimeout"/> while nothing waits.
     /// </summary>
+    /// <remarks>Raise it for long jobs.</remarks>
     public TimeSpan? SlowHandlerThreshold { get; init; }
 
     /// <summary>
     /// How long a record whose first delivery has failed is held before it is released. It doubles with every delivery. Meanwhile the record counts against
     /// <see cref="Concurrency"/>, so that a short outage does not use up the deliveries of the whole queue. Set it to zero if the group has a back-off.
     /// </summary>
+    /// <remarks>The default is 1 second.</remarks>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest pause.</summary>
+    /// <summary>The longest pause; 30 seconds by default.</summary>
     public TimeSpan RetryPauseMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
@@ -53,13 +73,31 @@ public sealed record QueueServiceOptions
     /// Whether the service itself moves a record that keeps failing to <c>{topic}.{group}.dead-letter</c>, with the headers of a hosted consumer, and reads
     /// <c>{topic}.{group}.redrive</c>. Otherwise the group's settings decide what happens to such a record.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// A dead letter that cannot be written is retried, and keeps its handler's place. On Apache Kafka, fix the cause
+    /// without a restart, which costs the record a delivery.
+    /// </para>
+    /// <para>
+    /// An instance may appear as two members. If most of its partitions are of redrive topics, it reads these with a
+    /// second member, so that every instance gets jobs.
+    /// </para>
+    /// </remarks>
     public bool DeadLetters { get; init; }
 
-    /// <summary>
-    /// The delivery whose failure moves a record to the <see cref="DeadLetters"/>. Keep it below the group's <c>share.delivery.count.limit</c>, 5 by default,
-    /// because a record that has crashed the service is moved at the group's last delivery, without running the handler.
-    /// If that limit is lower when the service starts, it applies.
-    /// </summary>
+    /// <summary>The delivery whose failure moves a record to the <see cref="DeadLetters"/>; 4 by default.</summary>
+    /// <remarks>
+    /// <para>
+    /// Keep it below the group's <c>share.delivery.count.limit</c>, 5 by default, because a record that has crashed the
+    /// service is moved at the group's last delivery, without running the handler. Until then only a failure moves a
+    /// record, and a stop or a lost lock does not.
+    /// </para>
+    /// <para>
+    /// If the limit is lower when the service starts, the service uses the limit and logs a warning. That check needs
+    /// the ACL DescribeConfigs on the group. If the brokers do not tell the limit, every delivery after this one counts
+    /// as the last.
+    /// </para>
+    /// </remarks>
     public int DeadLetterAfter { get; init; } = 4;
 
     /// <summary>How long work may wait without progress. Tests shorten it.</summary>

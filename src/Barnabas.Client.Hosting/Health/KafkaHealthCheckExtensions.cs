@@ -30,6 +30,9 @@ public static class KafkaHealthCheckExtensions
         }
 
         /// <summary>Checks the hosted consumers and queue services: degraded while one of them makes no progress, unhealthy if one is not running.</summary>
+        /// <remarks>
+        /// Each instance judges only its own partitions. The start of each stall is also logged as a warning.
+        /// </remarks>
         /// <param name="name">Name of the check.</param>
         /// <param name="failureStatus">Status to report if a consumer is not running; unhealthy if null.</param>
         /// <param name="tags">Tags for selecting checks.</param>

@@ -16,6 +16,7 @@ public sealed class Outcomes<TKey, TValue>(IEnumerable<KeyValuePair<TKey, Outcom
 
     public IEnumerable<Outcome<TValue>> Values => _outcomes.Values;
 
+    /// <summary>Whether no key has failed.</summary>
     public bool AllSucceeded => _outcomes.Values.All(static outcome => outcome.IsSuccess);
 
     /// <summary>The failures with their errors.</summary>

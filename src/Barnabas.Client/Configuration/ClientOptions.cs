@@ -23,6 +23,7 @@ public abstract record ClientOptions
     public string ClientId { get; init; } = "";
 
     /// <summary><c>security.protocol</c>: whether connections use TLS, SASL, both or neither. It must be that of the brokers' listener.</summary>
+    /// <remarks>Settings of TLS or SASL without a <c>security.protocol</c> are an error.</remarks>
     public SecurityProtocol SecurityProtocol { get; init; }
 
     /// <summary>The <c>ssl.*</c> keys. The defaults suit brokers whose certificates the system trusts.</summary>
@@ -91,14 +92,20 @@ public abstract record ClientOptions
     /// <c>enable.metrics.push</c>: whether the client sends its metrics to the brokers if the cluster has a subscription for them (KIP-714). An admin client
     /// does not by default.
     /// </summary>
+    /// <remarks>
+    /// The client pushes over an existing connection, and logs its instance id at Information. Closing waits up to a
+    /// second for the last push.
+    /// </remarks>
     public bool EnableMetricsPush { get; init; } = true;
 
+    /// <summary>The clock of all timeouts and timestamps. Tests can replace it.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>
     /// Creates the client's loggers. The default writes only errors, to standard error;
     /// <see cref="Microsoft.Extensions.Logging.Abstractions.NullLoggerFactory"/> silences the client.
     /// </summary>
+    /// <remarks>When a client starts, it logs the settings that differ from the defaults, without secrets.</remarks>
     public ILoggerFactory Logging { get; init; } = DefaultLogging.Instance;
 
     /// <summary>Opens the connections to brokers; null for TCP.</summary>

@@ -24,9 +24,18 @@ public record ConsumerOptions : ClientOptions
     public string? GroupId { get; init; }
 
     /// <summary><c>group.instance.id</c>: makes the consumer a static member, which keeps its membership while it restarts.</summary>
+    /// <remarks>
+    /// A static member keeps its partitions until its session ends, unless you close it with
+    /// <see cref="GroupMembershipOperation.LeaveGroup"/>. After a crash, it rejoins at once in the classic protocol. In
+    /// the consumer protocol, it rejoins only when the old session has ended; after a minute of waiting, polls report
+    /// that another consumer has its id.
+    /// </remarks>
     public string? GroupInstanceId { get; init; }
 
-    /// <summary><c>group.protocol</c></summary>
+    /// <summary>
+    /// <c>group.protocol</c>: whether a member of the group (<c>classic</c>, the default) or the broker
+    /// (<c>consumer</c>) assigns the partitions.
+    /// </summary>
     public GroupProtocol GroupProtocol { get => ChosenProtocol ?? GroupProtocol.Classic; init => ChosenProtocol = value; }
 
     /// <summary>
@@ -50,7 +59,13 @@ public record ConsumerOptions : ClientOptions
     /// </summary>
     public IReadOnlyList<IConsumerAssignor> PartitionAssignmentStrategy { get; init; } = [new RangeConsumerAssignor(), new CooperativeStickyConsumerAssignor()];
 
-    /// <summary><c>auto.offset.reset</c></summary>
+    /// <summary>
+    /// <c>auto.offset.reset</c>: where to start in a partition without a valid offset. The default is <c>latest</c>.
+    /// </summary>
+    /// <remarks>
+    /// The option applies if there is no committed offset, if the offset is out of range, or if the topic has been
+    /// deleted and created again.
+    /// </remarks>
     public AutoOffsetReset AutoOffsetReset { get => ChosenReset ?? AutoOffsetReset.Latest; init => ChosenReset = value; }
 
     /// <summary>Null if <c>auto.offset.reset</c> is not set. Then a hosted consumer applies <c>latest</c> only to its group's first start.</summary>
@@ -64,8 +79,20 @@ public record ConsumerOptions : ClientOptions
     /// <c>StoreOffset</c>. <see cref="FromProperties"/> ignores the key if <c>enable.auto.commit</c> is false.
     /// </summary>
     /// <remarks>
-    /// Without a public getter, Microsoft's configuration binder skips this property. A key that is left over from Confluent.Kafka would otherwise end all
-    /// commits of a program that does not call <c>StoreOffset</c>.
+    /// <para>
+    /// A stored offset is committed by a poll after <c>auto.commit.interval.ms</c>, and when its partition is revoked
+    /// or the consumer unsubscribes or closes. That includes an offset that
+    /// <see cref="IConsumerRebalanceListener.OnPartitionsRevokedAsync"/> stores.
+    /// </para>
+    /// <para>
+    /// A stored offset is forgotten if the partition is lost, if you commit an offset of your own, if <c>Seek</c> or a
+    /// truncated log moves the position back before it, or if <c>SeekToBeginning</c>, <c>SeekToEnd</c> or
+    /// <c>auto.offset.reset</c> moves the position.
+    /// </para>
+    /// <para>
+    /// Without a public getter, Microsoft's configuration binder skips this property. A key that is left over from
+    /// Confluent.Kafka would otherwise end all commits of a program that does not call <c>StoreOffset</c>.
+    /// </para>
     /// </remarks>
     public bool EnableAutoOffsetStore { internal get; init; } = true;
 
@@ -76,12 +103,20 @@ public record ConsumerOptions : ClientOptions
     public int MaxPollRecords { get; init; } = 500;
 
     /// <summary><c>max.poll.interval.ms</c>: a consumer that does not poll for this long leaves the group.</summary>
+    /// <remarks>Heartbeats run in the background, and do not count as polls.</remarks>
     public int MaxPollIntervalMs { get; init; } = 300_000;
 
-    /// <summary><c>fetch.min.bytes</c></summary>
+    /// <summary><c>fetch.min.bytes</c>: how many bytes a broker collects before it responds to a fetch.</summary>
+    /// <remarks>
+    /// The value counts for at most an eighth of what the consumer may fetch ahead: see <see cref="FetchMaxBytes"/>.
+    /// </remarks>
     public int FetchMinBytes { get; init; } = 1;
 
     /// <summary><c>fetch.max.bytes</c>: limits one response, and everything that the consumer has fetched ahead from all brokers together.</summary>
+    /// <remarks>
+    /// The consumer may always fetch 16 MiB ahead, even with a lower value. On a backlog it usually holds half of its
+    /// limit. A batch that is larger than the room left still arrives, so each broker can add one batch.
+    /// </remarks>
     public int FetchMaxBytes { get; init; } = 52_428_800;
 
     /// <summary><c>fetch.max.wait.ms</c></summary>

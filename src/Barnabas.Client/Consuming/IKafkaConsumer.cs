@@ -14,6 +14,7 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// <summary>The partitions that the consumer reads.</summary>
     IReadOnlySet<TopicPartition> Assignment { get; }
 
+    /// <summary>The partitions for which <see cref="Pause"/> is in effect.</summary>
     IReadOnlySet<TopicPartition> Paused { get; }
 
     /// <summary>The topics that this consumer subscribes to.</summary>
@@ -27,6 +28,9 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     ConsumerGroupMetadata GroupMetadata { get; }
 
     /// <summary>Reads these topics as a member of the group. Replaces the previous subscription.</summary>
+    /// <remarks>
+    /// A topic that the new subscription drops returns no more records, even before its partitions are revoked.
+    /// </remarks>
     void Subscribe(IReadOnlyCollection<string> topics, IConsumerRebalanceListener? listener = null);
 
     /// <summary>Reads all topics whose names match, including those created later. This client evaluates the pattern.</summary>
@@ -45,6 +49,11 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// Returns the records that are available, at most <c>max.poll.records</c>. If there are none, waits for some until the timeout, and then returns an empty
     /// collection.
     /// </summary>
+    /// <remarks>
+    /// If memory runs out in a deserializer, the poll throws a <see cref="KafkaException"/> that is not a
+    /// <see cref="RecordDeserializationException"/>, and stays at the record. A hosted service retries such a record,
+    /// and writes no dead letter.
+    /// </remarks>
     /// <param name="timeout">The longest wait; <see cref="Timeout.InfiniteTimeSpan"/> for no limit.</param>
     /// <param name="cancellation">Cancels the wait. No records are lost: the next poll returns what was fetched.</param>
     /// <exception cref="InvalidOperationException">The consumer has neither a subscription nor assigned partitions.</exception>
@@ -102,6 +111,9 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// <summary>The offset of the next record that a poll returns. Looked up if the consumer has not read the partition yet.</summary>
     ValueTask<long> PositionAsync(TopicPartition partition, CancellationToken cancellation = default);
 
+    /// <summary>
+    /// Moves the position in an assigned partition, so that the next poll continues at this offset. Commits nothing.
+    /// </summary>
     void Seek(TopicPartition partition, long offset);
 
     /// <summary>Seeks to an offset with the leader epoch of the record before it, so that a truncation of the log is noticed (KIP-320).</summary>
@@ -116,11 +128,15 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// <summary>Polls return no records of these partitions until <see cref="Resume"/>.</summary>
     void Pause(IReadOnlyCollection<TopicPartition> partitions);
 
+    /// <summary>
+    /// Lets polls return the records of these partitions again, from where <see cref="Pause"/> has stopped them.
+    /// </summary>
     void Resume(IReadOnlyCollection<TopicPartition> partitions);
 
     /// <summary>For each partition, the first record at or after a time, in milliseconds since the Unix epoch; null if there is none.</summary>
     Task<IReadOnlyDictionary<TopicPartition, OffsetAndTimestamp?>> OffsetsForTimesAsync(IReadOnlyDictionary<TopicPartition, long> timestamps, CancellationToken cancellation = default);
 
+    /// <summary>For each partition, the first offset that its log still has. Does not move the position.</summary>
     Task<IReadOnlyDictionary<TopicPartition, long>> BeginningOffsetsAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation = default);
 
     /// <summary>
@@ -157,6 +173,15 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// <see cref="ObjectDisposedException"/>. If a rebalance listener or another callback of this consumer calls this, it does not wait: the consumer closes
     /// once the call that runs the callback has returned.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// Closing does not overwrite an offset that you have committed, unless you have asked for more records since.
+    /// </para>
+    /// <para>
+    /// This call waits for its whole timeout if the brokers do not respond. Disposing waits up to 30 seconds for the
+    /// last commit, but gives up and logs an error if no broker responds for 5 to 10 seconds.
+    /// </para>
+    /// </remarks>
     Task CloseAsync(TimeSpan timeout);
 
     /// <summary>Closes the consumer, with a choice of whether it leaves the group.</summary>

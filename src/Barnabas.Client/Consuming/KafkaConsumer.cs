@@ -43,6 +43,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     private readonly MetricsPusher _pusher;
     private readonly ILogger _logger;
 
+    /// <summary>Creates a consumer. Call <c>Subscribe</c> or <see cref="Assign"/> before the first poll.</summary>
     /// <exception cref="ClientConfigurationException">An option cannot be used.</exception>
     public KafkaConsumer(ConsumerOptions options)
     {
@@ -83,12 +84,16 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _records = new(options, _user, _poll, cycle, _reader, _autoCommit, interceptors, _telemetry, _metrics);
     }
 
+    /// <inheritdoc/>
     public IReadOnlySet<TopicPartition> Assignment => _control.Partitions;
 
+    /// <inheritdoc/>
     public IReadOnlySet<TopicPartition> Paused => _control.Paused;
 
+    /// <inheritdoc/>
     public IReadOnlySet<string> Subscription => _group.Topics;
 
+    /// <inheritdoc/>
     public ConsumerGroupMetadata GroupMetadata => _group.Metadata;
 
     /// <summary>For a hosted consumer's health check, which reads the metadata.</summary>
@@ -125,12 +130,16 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     /// <exception cref="SchemaRegistryUnavailableException">A record may be readable later.</exception>
     internal ConsumerRecords<TKey, TValue> ReadAgain(IEnumerable<ConsumerRecord<byte[]?, byte[]?>> bytes) => _records.ReadAgain(bytes);
 
+    /// <inheritdoc/>
     public void Subscribe(IReadOnlyCollection<string> topics, IConsumerRebalanceListener? listener = null) => Subscribe(() => _group.Subscribe(Named(topics, static topic => topic), listener));
 
+    /// <inheritdoc/>
     public void Subscribe(Regex pattern, IConsumerRebalanceListener? listener = null) => Subscribe(() => _group.Subscribe(pattern, listener));
 
+    /// <inheritdoc/>
     public void SubscribeByBroker(string pattern, IConsumerRebalanceListener? listener = null) => Subscribe(() => _group.SubscribeByBroker(pattern, listener));
 
+    /// <inheritdoc/>
     public void Assign(IReadOnlyCollection<TopicPartition> partitions)
     {
         using ConcurrentUseGuard.Use use = Enter();
@@ -143,6 +152,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _control.Replace(Named(partitions, static partition => partition.Topic));
     }
 
+    /// <inheritdoc/>
     public async Task UnsubscribeAsync(CancellationToken cancellation = default)
     {
         using ConcurrentUseGuard.Use use = Enter();
@@ -157,18 +167,25 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
             cancellation).ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
     public ValueTask<ConsumerRecords<TKey, TValue>> PollAsync(TimeSpan timeout, CancellationToken cancellation = default) => _records.PollAsync(timeout, cancellation);
 
+    /// <inheritdoc/>
     public IAsyncEnumerable<ConsumerRecord<TKey, TValue>> ReadAllAsync(CancellationToken cancellation = default) => _records.ReadAllAsync(cancellation);
 
+    /// <inheritdoc/>
     public bool StoreOffset(ConsumerRecord<TKey, TValue> record) => _stored.Store(record);
 
+    /// <inheritdoc/>
     public bool StoreOffset(TopicPartition partition, OffsetAndMetadata offset) => _stored.Store(partition, offset);
 
+    /// <inheritdoc/>
     public Task CommitAsync(CancellationToken cancellation = default) => CommitOrAllAsync(null, cancellation);
 
+    /// <inheritdoc/>
     public Task CommitAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation = default) => CommitOrAllAsync(offsets, cancellation);
 
+    /// <inheritdoc/>
     public void CommitInBackground(
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>? offsets = null, Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?>? callback = null)
     {
@@ -180,12 +197,14 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _commits.Begin(copy, () => Member, callback ?? _autoCommit.LogFailure);
     }
 
+    /// <inheritdoc/>
     public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation = default)
     {
         using ConcurrentUseGuard.Use use = Enter();
         return await _wakeups.RunAsync(bound => _committed.FetchAsync(partitions, () => Member, bound), cancellation).ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
     public async ValueTask<long> PositionAsync(TopicPartition partition, CancellationToken cancellation = default)
     {
         using ConcurrentUseGuard.Use use = Enter();
@@ -215,8 +234,10 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
             cancellation).ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
     public void Seek(TopicPartition partition, long offset) => Seek(partition, new OffsetAndMetadata(offset));
 
+    /// <inheritdoc/>
     public void Seek(TopicPartition partition, OffsetAndMetadata offset)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset.Offset);
@@ -227,14 +248,19 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         });
     }
 
+    /// <inheritdoc/>
     public void SeekToBeginning(IReadOnlyCollection<TopicPartition> partitions) => ResetTo(AutoOffsetReset.Earliest, partitions);
 
+    /// <inheritdoc/>
     public void SeekToEnd(IReadOnlyCollection<TopicPartition> partitions) => ResetTo(AutoOffsetReset.Latest, partitions);
 
+    /// <inheritdoc/>
     public void Pause(IReadOnlyCollection<TopicPartition> partitions) => Change(partitions, static state => state.IsPaused = true);
 
+    /// <inheritdoc/>
     public void Resume(IReadOnlyCollection<TopicPartition> partitions) => Change(partitions, static state => state.IsPaused = false);
 
+    /// <inheritdoc/>
     public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndTimestamp?>> OffsetsForTimesAsync(
         IReadOnlyDictionary<TopicPartition, long> timestamps, CancellationToken cancellation = default)
     {
@@ -247,44 +273,58 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         return await _offsets.ByTimeAsync(timestamps, cancellation).ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
     public Task<IReadOnlyDictionary<TopicPartition, long>> BeginningOffsetsAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation = default) =>
         FindAsync(AutoOffsetReset.Earliest, partitions, cancellation);
 
+    /// <inheritdoc/>
     public Task<IReadOnlyDictionary<TopicPartition, long>> EndOffsetsAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation = default) =>
         FindAsync(AutoOffsetReset.Latest, partitions, cancellation);
 
+    /// <inheritdoc/>
     public long? CurrentLag(TopicPartition partition)
     {
         using ConcurrentUseGuard.Use use = Enter();
         return _control.LagOf(partition);
     }
 
+    /// <inheritdoc/>
     public async Task<TopicView> PartitionsForAsync(string topic, CancellationToken cancellation = default)
     {
         using ConcurrentUseGuard.Use use = Enter();
         return await _wakeups.RunAsync(bound => _topics.FindAsync(topic, bound), cancellation).ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
     public async Task<ImmutableDictionary<string, TopicView>> ListTopicsAsync(CancellationToken cancellation = default)
     {
         using ConcurrentUseGuard.Use use = Enter();
         return await _wakeups.RunAsync(_topics.ListAsync, cancellation).ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
     public void EnforceRebalance(string? reason = null)
     {
         using ConcurrentUseGuard.Use use = Enter();
         _group.Rejoin(string.IsNullOrEmpty(reason) ? "the application asks for it" : reason);
     }
 
+    /// <inheritdoc/>
     public void Wakeup() => _wakeups.Set();
 
+    /// <inheritdoc/>
     public Task CloseAsync(TimeSpan timeout) => CloseAsync(new CloseOptions { Timeout = timeout });
 
+    /// <inheritdoc/>
     public Task CloseAsync(CloseOptions options) => CloseAsync(options, endsInSilence: false);
 
+    /// <summary>Closes the consumer, like <see cref="CloseAsync(TimeSpan)"/> with a timeout of 30 seconds.</summary>
+    /// <remarks>
+    /// If no broker responds for 5 to 10 seconds, the consumer gives up its last commit, and logs an error.
+    /// </remarks>
     public async ValueTask DisposeAsync() => await CloseAsync(new CloseOptions(), endsInSilence: true).ConfigureAwait(false);
 
+    /// <summary>Like <see cref="DisposeAsync"/>, for callers that cannot await it; blocks.</summary>
     public void Dispose() => Blocking.Dispose(this);
 
     private Task CloseAsync(CloseOptions options, bool endsInSilence) =>

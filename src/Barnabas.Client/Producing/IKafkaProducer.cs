@@ -15,11 +15,19 @@ public interface IKafkaProducer<TKey, TValue> : ITransactionalProducer, IAsyncDi
     void IDisposable.Dispose() => Blocking.Dispose(this);
 
     /// <summary>
-    /// Sends a record. The task completes when the brokers have acknowledged it, as <c>acks</c> demands. Records to one partition are written in the order of
-    /// the calls, so there is no need to await one before sending the next. A record waits for metadata and for room in <c>buffer.memory</c> for up to
-    /// <c>max.block.ms</c>. If the records that wait already take as much as <c>buffer.memory</c>, which only happens to callers that do not await their sends,
-    /// the call itself blocks for up to that time.
+    /// Sends a record. The task completes when the brokers have acknowledged it, as <c>acks</c> demands.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// Records to one partition are written in the order of the calls, so there is no need to await one before sending
+    /// the next.
+    /// </para>
+    /// <para>
+    /// A record waits for metadata and for room in <c>buffer.memory</c> for up to <c>max.block.ms</c>. If the records
+    /// that wait already take as much as <c>buffer.memory</c>, which only happens to callers that do not await their
+    /// sends, the call itself blocks for up to that time.
+    /// </para>
+    /// </remarks>
     /// <param name="record">Must not be changed before the task completes.</param>
     /// <param name="cancellation">If the record is not in the buffer yet, it is not sent; otherwise only the wait ends.</param>
     /// <exception cref="KafkaTimeoutException">
@@ -31,15 +39,22 @@ public interface IKafkaProducer<TKey, TValue> : ITransactionalProducer, IAsyncDi
     Task<RecordMetadata> SendAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellation = default);
 
     /// <summary>
-    /// Buffers a record and returns. This is the cheapest way to send: in steady state it allocates nothing. Either the call throws, or the callback is called
-    /// once. The call blocks for up to <c>max.block.ms</c> if the topic's metadata is missing, if the buffer is full, or if an asynchronous serializer has to
-    /// wait. Use <see cref="SendAsync"/> where a caller must not block.
-    /// <para>
-    /// Inside a callback of the same producer, the record waits without its caller. So does a record that would block more than 256 threads of the pool for
-    /// metadata, except in a transaction. If such a record fails, so does the hosted service's handler that has sent it. Elsewhere, without a callback,
-    /// <see cref="FlushAsync"/> or the closing throws.
-    /// </para>
+    /// Buffers a record and returns. This is the cheapest way to send: in steady state it allocates nothing. Either the
+    /// call throws, or the callback is called once.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The call blocks for up to <c>max.block.ms</c> if the topic's metadata is missing, if the buffer is full, or if
+    /// an asynchronous serializer has to wait, for example at a schema's first use. If no metadata comes, the call
+    /// throws, with or without a callback. Use <see cref="SendAsync"/> where a caller must not block.
+    /// </para>
+    /// <para>
+    /// Inside a callback of the same producer, the record waits without its caller. So does a record that would block
+    /// more than 256 threads of the pool for metadata, except in a transaction. If such a record fails, the failure
+    /// goes to its callback, and a hosted service treats it as an exception of the handler that has sent it. Elsewhere,
+    /// without a callback, <see cref="FlushAsync"/> or the closing throws.
+    /// </para>
+    /// </remarks>
     /// <param name="record">Must not be changed before the call returns.</param>
     /// <param name="callback">Receives the outcome, in the order of the sends to a partition.</param>
     /// <exception cref="KafkaException">As for <see cref="SendAsync"/>, if the record fails before the call returns.</exception>

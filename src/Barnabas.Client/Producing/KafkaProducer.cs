@@ -40,6 +40,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
     private readonly CancellationTokenSource _closing = new();
     private int _isClosed;
 
+    /// <summary>Creates a producer. Dispose it to send the records that are still buffered.</summary>
     /// <exception cref="ClientConfigurationException">An option has a value that is not accepted; the message names it.</exception>
     public KafkaProducer(ProducerOptions options)
         : this(options, RandomFactory.New())
@@ -91,6 +92,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
 
     ClusterClient ICopyingProducer.Cluster => _cluster;
 
+    /// <inheritdoc/>
     public Task<RecordMetadata> SendAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellation = default)
     {
         if (cancellation.IsCancellationRequested)
@@ -125,6 +127,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         }
     }
 
+    /// <inheritdoc/>
     public void Send(ProducerRecord<TKey, TValue> record, DeliveryCallback? callback = null)
     {
         try
@@ -180,6 +183,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         await delivery.Task.WaitAsync(cancellation).ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
     public async Task FlushAsync(CancellationToken cancellation = default)
     {
         long noticed = _unnoticed.Noticed;
@@ -187,6 +191,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         _unnoticed.ThrowIfAnySince(noticed);
     }
 
+    /// <inheritdoc/>
     public async Task<ImmutableArray<PartitionView>> PartitionsForAsync(string topic, CancellationToken cancellation = default)
     {
         ThrowIfClosed();
@@ -195,8 +200,10 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
 
     int ITransactionalProducer.TransactionTimeoutMs => _options.TransactionTimeoutMs;
 
+    /// <inheritdoc/>
     public Task InitTransactionsAsync(CancellationToken cancellation = default) => RequireTransactions().InitAsync(cancellation);
 
+    /// <inheritdoc/>
     public ProducerTransaction BeginTransaction()
     {
         TransactionManager transactions = RequireTransactions();
@@ -209,14 +216,18 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         };
     }
 
+    /// <inheritdoc/>
     public Task SendOffsetsToTransactionAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group, CancellationToken cancellation = default) =>
         RequireTransactions().SendOffsetsAsync(offsets, group, cancellation);
 
+    /// <inheritdoc/>
     public Task CommitTransactionAsync(CancellationToken cancellation = default) =>
         cancellation.IsCancellationRequested ? Task.FromCanceled(cancellation) : RequireTransactions().CommitAsync(null, cancellation);
 
+    /// <inheritdoc/>
     public Task AbortTransactionAsync(CancellationToken cancellation = default) => RequireTransactions().AbortAsync(null, cancellation);
 
+    /// <inheritdoc/>
     public async Task CloseAsync(TimeSpan timeout)
     {
         using CancellationTokenSource deadline = _time.Limit(timeout);
@@ -253,6 +264,9 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         _unnoticed.ThrowIfAnySince(_unnoticed.Noticed);
     }
 
+    /// <summary>
+    /// Sends the remaining records and closes the producer, like <see cref="CloseAsync"/> without a timeout.
+    /// </summary>
     public async ValueTask DisposeAsync() => await CloseAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(false);
 
     /// <summary>Like <see cref="DisposeAsync"/>, for callers that cannot await it: blocks until the remaining records are sent.</summary>

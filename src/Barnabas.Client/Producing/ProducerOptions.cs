@@ -38,6 +38,10 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary>
     /// <c>enable.idempotence</c>: brokers drop duplicates and reject batches that arrive out of order. On by default, unless other options rule it out.
     /// </summary>
+    /// <remarks>
+    /// Idempotence needs <c>acks=all</c>, at least one retry, and at most five requests in flight per connection. So
+    /// <c>acks=1</c> turns idempotence off, and is an error if idempotence was asked for.
+    /// </remarks>
     public bool EnableIdempotence
     {
         get => _enableIdempotence ?? WrittenBackDefaults.OnRead(this, AllowsIdempotence);
@@ -48,6 +52,10 @@ public sealed record ProducerOptions : ClientOptions
     /// <c>batch.size</c>: the size in bytes up to which records of one partition are sent together. 0 sends each record on its own. Unless it is set, batches
     /// grow beyond the default while a partition has a backlog.
     /// </summary>
+    /// <remarks>
+    /// If the option is not set, batches grow from 16 KiB to 896 KiB. A batch that the broker finds too large is split
+    /// and sent again.
+    /// </remarks>
     public int BatchSize
     {
         get => _batchSize ?? WrittenBackDefaults.OnRead(this, DefaultBatchSize);
@@ -58,6 +66,11 @@ public sealed record ProducerOptions : ClientOptions
     /// <c>linger.ms</c>: how long a batch that is not full waits for more records. Unless it is set, a record of <c>SendAsync</c> does not wait while its broker
     /// has no request in flight, except in a steady stream from callers that the wait does not slow down.
     /// </summary>
+    /// <remarks>
+    /// If the option is not set, a batch waits up to 5 ms. Records of <c>SendAsync</c> then wait only in a dense
+    /// stream, of 200 records a second or more. That is decided for the whole producer, so a loop of awaited sends that
+    /// shares a producer with a much denser stream waits too.
+    /// </remarks>
     public long LingerMs
     {
         get => _lingerMs ?? WrittenBackDefaults.OnRead(this, DefaultLingerMs);
@@ -65,6 +78,7 @@ public sealed record ProducerOptions : ClientOptions
     }
 
     /// <summary><c>buffer.memory</c>: how many bytes batches may take in memory until they are acknowledged.</summary>
+    /// <remarks>All topics share this memory.</remarks>
     public long BufferMemory { get; init; } = 33_554_432;
 
     /// <summary><c>max.block.ms</c>: how long a send may wait for metadata and for buffer memory.</summary>
@@ -82,6 +96,10 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary>
     /// <c>delivery.timeout.ms</c>: the timeout from the send to its outcome. Must be at least linger time plus request timeout; the default grows with them.
     /// </summary>
+    /// <remarks>
+    /// The time includes batching and retries. If you set the option, the time also includes the wait for metadata and
+    /// buffer memory.
+    /// </remarks>
     public int DeliveryTimeoutMs
     {
         get => _deliveryTimeoutMs ?? WrittenBackDefaults.OnRead(this, FittingDeliveryTimeoutMs);
@@ -101,6 +119,11 @@ public sealed record ProducerOptions : ClientOptions
     public int CompressionZstdLevel { get; init; } = 3;
 
     /// <summary><c>partitioner.class</c>. If null, the key decides; records without a key go to partitions with a light load.</summary>
+    /// <remarks>
+    /// By default, keys are hashed with murmur2, as in Java. <see cref="Crc32Partitioner"/> puts them where librdkafka
+    /// does. Records without a key fill one batch after another, preferring brokers that keep up (KIP-794). A record's
+    /// own partition overrides the partitioner.
+    /// </remarks>
     public IPartitioner? Partitioner { get; init; }
 
     /// <summary><c>partitioner.ignore.keys</c>: whether records with a key go to any partition, like those without.</summary>

@@ -8,6 +8,11 @@ namespace Barnabas.Client.Sharing;
 /// A record that the broker has locked for this consumer. Settle it once, by accepting, releasing or rejecting it. If it is not settled when its lock expires
 /// or the consumer closes, it is delivered again. Thread-safe: any thread may settle deliveries, in any order.
 /// </summary>
+/// <remarks>
+/// A settlement fails if the lock has expired, the connection is lost, or the partition has a new leader. The
+/// settlement is not repeated, and the record is delivered again. The <c>Async</c> methods then throw. The others log a
+/// warning, and <see cref="KafkaShareConsumer{TKey, TValue}.CommitAsync"/> throws.
+/// </remarks>
 public sealed class Delivery<TKey, TValue>
 {
     private readonly ShareLoop _loop;

@@ -18,6 +18,10 @@ namespace Barnabas.Client.Sharing;
 /// Records arrive at least once, in no guaranteed order. The consumer acquires records only while the application waits for some. Thread-safe: several loops
 /// may read from one consumer, and then call its deserializers concurrently.
 /// </summary>
+/// <remarks>
+/// Acquired records are renewed while the application keeps reading, and again when they are handed out. A poll never
+/// accepts earlier deliveries, so <c>share.acknowledgement.mode</c> has no effect.
+/// </remarks>
 public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
 {
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(30);
@@ -37,6 +41,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
     private volatile FrozenSet<string> _subscription = [];
     private Task? _closed;
 
+    /// <summary>Creates a member of a share group. Call <see cref="Subscribe"/> before the first poll.</summary>
     /// <exception cref="ClientConfigurationException">An option cannot be used, or <c>group.id</c> is missing.</exception>
     public KafkaShareConsumer(ShareConsumerOptions options)
     {

@@ -11,7 +11,7 @@ namespace Barnabas.Client.Sharing;
 /// </summary>
 public sealed record ShareConsumerOptions : ClientOptions
 {
-    /// <summary><c>group.id</c>: the share group. Required.</summary>
+    /// <summary><c>group.id</c>: the share group. Required. It cannot be the id of a consumer group.</summary>
     public string? GroupId { get; init; }
 
     /// <summary><c>key.deserializer</c>; null for the built-in deserializer of the key's type.</summary>
@@ -23,7 +23,14 @@ public sealed record ShareConsumerOptions : ClientOptions
     /// <summary><c>schema.registry.url</c> and related keys, for the deserializers of the package <c>Barnabas.Client.Schemas</c>.</summary>
     public SchemaRegistryOptions SchemaRegistry { get; init; } = new();
 
-    /// <summary><c>share.acquire.mode</c></summary>
+    /// <summary>
+    /// <c>share.acquire.mode</c>: how strictly a fetch keeps to <see cref="MaxPollRecords"/>. The default is
+    /// <c>batch_optimized</c>.
+    /// </summary>
+    /// <remarks>
+    /// Without <c>record_limit</c>, one member takes a whole batch while the others are idle. That mode needs Barnabas,
+    /// or Apache Kafka 4.2 or later.
+    /// </remarks>
     public ShareAcquireMode ShareAcquireMode { get; init; }
 
     /// <summary><c>max.poll.records</c>: how many records the consumer acquires at a time, and the most that one poll returns.</summary>

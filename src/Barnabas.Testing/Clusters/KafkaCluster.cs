@@ -250,6 +250,10 @@ public sealed class KafkaCluster : IAsyncDisposable
         CreateConsumer<TKey, TValue>(new ConsumerOptions { GroupId = groupId, AutoOffsetReset = AutoOffsetReset.Earliest });
 
     /// <summary>Creates a member of a share group. The caller disposes it. <see cref="ConfigureGroupAsync"/> sets where the group starts.</summary>
+    /// <remarks>
+    /// Set a <c>RequestTimeoutMs</c> above the steps of the clock. Otherwise a step ends the fetch in flight, which can
+    /// cost its records a delivery.
+    /// </remarks>
     /// <param name="options">The consumer's options. Addresses, time and logging are replaced by the cluster's.</param>
     [OverloadResolutionPriority(1)]
     public KafkaShareConsumer<TKey, TValue> CreateShareConsumer<TKey, TValue>(ShareConsumerOptions options) => new(ForThis(options));
@@ -278,6 +282,9 @@ public sealed class KafkaCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Ends <see cref="Pause"/>: the brokers process the waiting requests in the order in which they arrived.
+    /// </summary>
     public void Resume()
     {
         foreach (KafkaNode node in Nodes)

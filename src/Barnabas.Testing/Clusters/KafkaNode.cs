@@ -176,6 +176,9 @@ public sealed class KafkaNode
     /// <summary>Makes the broker accept requests of clients without answering them, until <see cref="Resume"/>.</summary>
     public void Pause() => _tap.Pause();
 
+    /// <summary>
+    /// Ends <see cref="Pause"/>: the broker processes the waiting requests in the order in which they arrived.
+    /// </summary>
     public void Resume() => _tap.Resume();
 
     /// <summary>The executable exits when its broker cannot continue, and that is how the others learn that they have to take over.</summary>

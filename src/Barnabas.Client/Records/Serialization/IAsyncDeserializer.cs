@@ -1,6 +1,7 @@
 namespace Barnabas.Client.Serialization;
 
 /// <summary>Turns bytes into keys or values, and may first wait for something, such as a schema registry. Thread-safe.</summary>
+/// <remarks>A consumer's poll blocks its thread while the deserializer waits.</remarks>
 public interface IAsyncDeserializer<T> : IDeserializer
 {
     /// <summary>

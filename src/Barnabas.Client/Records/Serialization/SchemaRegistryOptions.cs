@@ -7,6 +7,10 @@ namespace Barnabas.Client.Serialization;
 public sealed record SchemaRegistryOptions
 {
     /// <summary><c>schema.registry.url</c>: one or more URLs, separated by commas. The next one is used when one fails.</summary>
+    /// <remarks>
+    /// Deserializers look an id up under the topic's subject, so they follow its alias or context. With a strategy that
+    /// names subjects after records, or to write into a context, append <c>/contexts/.name</c> to the URL.
+    /// </remarks>
     public string? Url { get; init; }
 
     /// <summary><c>schema.registry.basic.auth.user.info</c>: <c>user:password</c>.</summary>
@@ -16,6 +20,7 @@ public sealed record SchemaRegistryOptions
     public string? BearerAuthToken { get; init; }
 
     /// <summary>Gives the bearer token for each request, in place of <see cref="BearerAuthToken"/>.</summary>
+    /// <remarks>Use it for tokens that expire.</remarks>
     public Func<CancellationToken, ValueTask<string>>? BearerTokenProvider { get; init; }
 
     /// <summary><c>schema.registry.ssl.ca.location</c>: a PEM file with the certificates to trust; null for those of the system.</summary>
@@ -39,20 +44,30 @@ public sealed record SchemaRegistryOptions
     /// <summary>
     /// <c>use.latest.version</c>: whether a serializer writes with the subject's latest version, which it fetches once, and registers nothing.
     /// </summary>
+    /// <remarks>
+    /// <para>The version is fetched once for each producer and topic.</para>
+    /// <para>
+    /// An Avro record is converted to that version, which drops the fields that the version lacks. The version may be a
+    /// union of references, for several types in one topic.
+    /// </para>
+    /// <para>A Protobuf version must have the message, and be able to read the class's file.</para>
+    /// <para>With a JSON Schema, each value is validated.</para>
+    /// </remarks>
     public bool UseLatestVersion { get; init; }
 
     /// <summary><c>normalize.schemas</c>: whether the registry ignores orders without meaning when it compares a serializer's schema.</summary>
     public bool NormalizeSchemas { get; init; }
 
-    /// <summary><c>key.subject.name.strategy</c>.</summary>
+    /// <summary><c>key.subject.name.strategy</c>: how the subject of keys is named.</summary>
     public SubjectNaming KeySubjectNameStrategy { get; init; }
 
-    /// <summary><c>value.subject.name.strategy</c>.</summary>
+    /// <summary><c>value.subject.name.strategy</c>: how the subject of values is named.</summary>
     public SubjectNaming ValueSubjectNameStrategy { get; init; }
 
     /// <summary>
     /// <c>schema.id.in.header</c>: whether a serializer puts the schema's GUID into a header instead of its id before the payload. Deserializers read both.
     /// </summary>
+    /// <remarks>The header is <c>__key_schema_id</c> or <c>__value_schema_id</c>.</remarks>
     public bool SchemaIdInHeader { get; init; }
 
     /// <summary>Null if the strategy needs the name of a record, and there is none.</summary>
