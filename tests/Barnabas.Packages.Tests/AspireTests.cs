@@ -12,6 +12,7 @@ public sealed class AspireTests(PackedPackages packages)
     [Fact]
     public async Task AppHost_that_has_only_the_packages_runs_brokers_and_a_service_that_waits_for_one()
     {
+        await File.WriteAllTextAsync(Path.Combine(packages.Copy("AppHost"), "Readme.cs"), ExampleOfTheReadme());
         string program = await packages.MakeAsync("AppHost", "build"), made = Path.GetDirectoryName(program)!;
         using var temporary = new TemporaryDirectory();
         string printed = await DotNet.RunAsync(program, made, [], new Dictionary<string, string?>
@@ -82,4 +83,23 @@ public sealed class AspireTests(PackedPackages packages)
         PublicApi today = PublicApi.Of(typeof(BarnabasBuilderExtensions).Assembly);
         Released.Compare("api/Barnabas.Aspire.Hosting.txt", today.ToString(), released => ApiBreaks.Between(PublicApi.Parse(released), today));
     }
+
+    /// <summary>The tests of the other pages have no Aspire, so this example is compiled with the AppHost.</summary>
+    private static string ExampleOfTheReadme() => $$"""
+        static class Readme
+        {
+            public static void Run(string[] args)
+            {
+                {{Repository.Read("src/Barnabas.Aspire.Hosting/README.md").Split("```cs\n")[1].Split("```")[0]}}
+            }
+        }
+
+        namespace Projects
+        {
+            class Orders : IProjectMetadata
+            {
+                public string ProjectPath => "";
+            }
+        }
+        """;
 }

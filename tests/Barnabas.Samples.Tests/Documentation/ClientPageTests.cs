@@ -14,7 +14,7 @@ public sealed class ClientPageTests
     private static readonly string[] Readmes =
     [
         "README.md", "src/Barnabas.Client/README.md", "src/Barnabas.Client.Hosting/README.md", "src/Barnabas.Client.Schemas/README.md",
-        "src/Barnabas.Testing/README.md",
+        "src/Barnabas.Client.Outbox/README.md", "src/Barnabas.Testing/README.md",
     ];
 
     public static TheoryData<string> Pages() =>
@@ -48,6 +48,7 @@ public sealed class ClientPageTests
 
     [Theory]
     [InlineData(1, "README.md")]
+    [InlineData(2, "src/Barnabas.Client/README.md", "src/Barnabas.Testing/README.md")]
     [InlineData(1, "docs/develop/event-types.md")]
     [InlineData(2, "docs/develop/hosting.md", "docs/develop/retries.md")]
     [InlineData(8, "docs/develop/client.md", "docs/develop/producing.md", "docs/develop/consuming.md", "docs/develop/admin.md", "docs/develop/topics.md")]
