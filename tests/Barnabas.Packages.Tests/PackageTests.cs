@@ -18,7 +18,9 @@ public sealed class PackageTests(PackedPackages packages)
         Assert.Contains(package.Entries, entry => entry.FullName == $"lib/net10.0/{name}.xml");
         using (var readme = new StreamReader(package.GetEntry("README.md")!.Open()))
         {
-            Assert.StartsWith("# " + name, await readme.ReadLineAsync(TestContext.Current.CancellationToken));
+            string text = await readme.ReadToEndAsync(TestContext.Current.CancellationToken);
+            Assert.StartsWith("# " + name, text);
+            Assert.DoesNotMatch(PackagePageTests.RelativeLink, text);
         }
 
         using Stream nuspec = package.GetEntry(name + ".nuspec")!.Open();

@@ -41,6 +41,7 @@ public sealed class ToolPackageTests(PackedPackages packages)
     public async Task Package_of_the_tool_has_a_readme()
     {
         using ZipArchive package = await ZipFile.OpenReadAsync(packages.PathOf("barnabas", "nupkg"), TestContext.Current.CancellationToken);
-        Assert.NotNull(package.GetEntry("README.md"));
+        using var readme = new StreamReader(await package.GetEntry("README.md")!.OpenAsync());
+        Assert.DoesNotMatch(PackagePageTests.RelativeLink, await readme.ReadToEndAsync());
     }
 }

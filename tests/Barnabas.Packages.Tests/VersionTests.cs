@@ -12,7 +12,11 @@ public sealed class VersionTests : IDisposable
 
     public VersionTests()
     {
-        string[] copied = ["Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json", "packaging/newest-change.sh"];
+        string[] copied =
+        [
+            "Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json",
+            "packaging/newest-change.sh", "packaging/package-pages.targets",
+        ];
         foreach (string file in copied)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_root, file))!);
