@@ -2,6 +2,7 @@
 # Builds the release that version.txt names into artifacts/release: NuGet packages with the tool, archives with checksums,
 # a chart, and an image for amd64 and arm64. It publishes nothing; push.sh does. Needs Linux, the SDK, gcc, zip, Helm and buildah.
 # Of the native archives it builds this machine's, and adds those that other systems have put into artifacts/native.
+# The message of the release's annotated tag becomes notes.md, and the release notes of the packages.
 #
 # Usage: packaging/release.sh [--base IMAGE] [REGISTRY]
 #
@@ -31,6 +32,7 @@ version=$(<version.txt)
 if [[ ${GITHUB_REF_TYPE:-} == tag && $GITHUB_REF_NAME != "v$version" ]]; then
     fail "The tag is $GITHUB_REF_NAME, but version.txt has $version. Correct one of them."
 fi
+notes=$(packaging/release-notes.sh)
 for program in dotnet gcc zip helm buildah; do
     command -v $program >/dev/null || fail "A release needs the program $program."
 done
@@ -40,6 +42,9 @@ work=$(mktemp -d)
 images=localhost/barnabas-release-$$
 trap 'rm -rf "$work"; buildah manifest rm "$images" >/dev/null 2>&1 || true' EXIT
 rm -rf "$output"
+mkdir -p "$output"
+# For the packages (package-pages.targets) and for the release on GitHub.
+printf '%s\n' "$notes" >"$output/notes.md"
 
 export IsBarnabasRelease=true BARNABAS_STRICT=1 ContinuousIntegrationBuild=true
 echo "Building the packages of $version..." >&2
