@@ -102,6 +102,25 @@ jobs:
           path: artifacts/release
           if-no-files-found: error
 
+  site:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    env:
+      IsBarnabasRelease: true
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v6
+        with:
+          dotnet-version: 10.0.x
+      - run: dotnet run --project tools/Barnabas.Site
+      - uses: actions/upload-pages-artifact@v5
+        with:
+          path: artifacts/site
+          # The storm takes hours, and a failed job may be run again days later.
+          retention-days: 14
+
   platforms:
     uses: ./.github/workflows/platforms.yml
 
@@ -116,7 +135,7 @@ jobs:
       tier: storm
 
   publish:
-    needs: [build, platforms, native-tests, storm]
+    needs: [build, site, platforms, native-tests, storm]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
     timeout-minutes: 15
@@ -147,4 +166,18 @@ jobs:
       - run: packaging/push.sh https://api.nuget.org/v3/index.json
         env:
           NUGET_API_KEY: ${{ steps.nuget.outputs.NUGET_API_KEY }}
-      - run: gh release create "$GITHUB_REF_NAME" artifacts/release/archives/* --verify-tag --generate-notes
+      - run: gh release create "$GITHUB_REF_NAME" artifacts/release/archives/* --verify-tag --notes-file artifacts/release/notes.md
+
+  publish-site:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.pages.outputs.page_url }}
+    steps:
+      - uses: actions/deploy-pages@v5
+        id: pages

@@ -70,14 +70,15 @@ is_needed() {
     has_parts || return 0
     case $1 in
         liblz4-1 | libzstd1) return 0 ;;
-        chromium | prometheus | oidc-provider) users=Console.EndToEnd ;;
+        chromium) users='Console.EndToEnd|Site' ;;
+        prometheus | oidc-provider) users=Console.EndToEnd ;;
         postgresql | mariadb-server-core) users=Outbox.EndToEnd ;;
         logrotate | zsh | fish) users=Tools.EndToEnd ;;
         original-awk) users=Scripts ;;
         python3-kazoo) users=Servers.EndToEnd ;;
         krb5-* | *-gssapi*) users=Interop ;;
         seaweedfs | azurite) users='Interop|Servers.EndToEnd' ;;
-        nodejs) users='Interop|Servers.EndToEnd|Console.EndToEnd' ;;
+        nodejs) users='Interop|Servers.EndToEnd|Console.EndToEnd|Site' ;;
         wine* | qemu-* | *-arm64-cross) users=Platforms ;;
         zip) users='Platforms|Kubernetes' ;;
         kubernetes-* | etcd | bubblewrap | buildah | debootstrap | docker-registry | skopeo) users=Kubernetes ;;

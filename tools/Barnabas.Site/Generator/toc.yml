@@ -1,0 +1,8 @@
+- name: Manual
+  href: docs/
+  topicHref: docs/index.md
+- name: .NET API
+  href: api/
+  topicHref: api/index.md
+- name: Contribute
+  href: CONTRIBUTING.md
