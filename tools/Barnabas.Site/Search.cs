@@ -18,8 +18,14 @@ internal static class Search
         html = InsertAfter(html, "</title>", $"""<link rel="stylesheet" href="{bundle}.css"><script defer src="{bundle}.js"></script>""");
         html = InsertAfter(html, """<div id="navbar">""", "<pagefind-modal-trigger></pagefind-modal-trigger>");
         html = InsertAfter(html, "</main>", "<pagefind-modal></pagefind-modal>");
-        bool isForUsers = !ForContributors.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal));
-        return isForUsers ? InsertAfter(html, "<article", " data-pagefind-body") : html;
+        if (ForContributors.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal)))
+        {
+            return html;
+        }
+
+        // The API's many short pages would otherwise push the guides out of the first results.
+        string weight = path.StartsWith("api/", StringComparison.Ordinal) ? "0.3" : "1";
+        return InsertAfter(html, "<article", $" data-pagefind-body data-pagefind-weight=\"{weight}\"");
 
         string InsertAfter(string text, string marker, string addition)
         {
