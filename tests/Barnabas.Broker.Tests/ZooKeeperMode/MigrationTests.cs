@@ -164,7 +164,9 @@ public sealed class MigrationTests
             await site.StartBrokerAsync(2, [Migrating, .. Quorum, secondBroker]);
         }
 
-        await ZooKeeperSite.UntilAsync(() => site[1].Image.Features.Migration == MigrationState.DualWrite);
+        // Each node replays the metadata log by itself, so a broker may be ahead of the controller's own image.
+        int[] nodes = secondBroker is null ? [ControllerId, 1] : [ControllerId, 1, 2];
+        await ZooKeeperSite.UntilAsync(() => nodes.All(node => site[node].Image.Features.Migration == MigrationState.DualWrite));
         return site;
     }
 }
