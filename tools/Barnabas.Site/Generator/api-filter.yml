@@ -4,7 +4,7 @@ apiRules:
   # Of the assemblies below the packages that users install, only these types.
   - include:
       type: Type
-      uidRegex: ^Barnabas\.(Protocol\.(Apis\.ApiKey|Errors\.ErrorCode(Extensions)?|Records\.CompressionCodec)|Network\.Serving\.SecurityProtocol)$
+      uidRegex: ^Barnabas\.(Protocol\.(Apis\.ApiKey|Configuration\.JavaProperties|Errors\.ErrorCode(Extensions)?|Records\.CompressionCodec)|Network\.Serving\.SecurityProtocol)$
   - include:
       type: Type
       uidRegex: ^Barnabas\.Broker\.(KafkaBroker|Lifecycle\.(BrokerOptions|BrokerStartException)|Configuration\.(BrokerConfiguration|ConfigurationException))$
