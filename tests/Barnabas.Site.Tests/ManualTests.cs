@@ -43,20 +43,20 @@ public sealed class ManualTests : IDisposable
     public void A_dead_link_stops_the_build_and_is_named()
     {
         var error = Assert.Throws<SiteException>(() => OnSite("[a](gone.md)", Source));
-        Assert.StartsWith("docs/operate/page.md has a link to gone.md", error.Message);
+        Assert.StartsWith("docs/operate/nodes.md has a link to gone.md", error.Message);
     }
 
     [Fact]
     public void The_menu_has_the_index_without_the_pages_for_contributors()
     {
-        Write("docs/design/log.md", "# The log");
-        Write("docs/tls.md", "# `ssl` settings");
+        Write("docs/design/storage.md", "# The log");
+        Write("docs/concepts.md", "# `ssl` settings");
         Write("docs/README.md", """
             # Index
             ## Operate
-            [a](operate/disks.md), [b](operate/disks.md#full), [c](../src/Log.cs), [d](tls.md)
+            [a](operate/disks.md), [b](operate/disks.md#full), [c](../src/Log.cs), [d](concepts.md)
             ## Contribute
-            [e](design/log.md)
+            [e](design/storage.md)
             """);
 
         var menu = Menu.Of(new Manual(new Checkout(_root.Path, "debug", Source)));
@@ -68,9 +68,9 @@ public sealed class ManualTests : IDisposable
 
     private string OnSite(string text, string? sourceUrl)
     {
-        Write("docs/operate/page.md", text);
+        Write("docs/operate/nodes.md", text);
         var manual = new Manual(new Checkout(_root.Path, "debug", sourceUrl));
-        return manual.ForSite(manual["docs/operate/page.md"]);
+        return manual.ForSite(manual["docs/operate/nodes.md"]);
     }
 
     private void Write(string path, string text)
