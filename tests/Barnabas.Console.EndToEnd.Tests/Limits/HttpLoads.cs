@@ -85,9 +85,11 @@ internal static class HttpLoads
 
     private static async Task RunAsync(HonestClients clients, int calls, Func<HttpClient, int, Task> call)
     {
-        await clients.Node.UntilReadyAsync();
         using var handler = new HttpClientHandler { UseProxy = false, MaxConnectionsPerServer = Connections };
         using var http = new HttpClient(handler) { BaseAddress = clients.Node.Http.BaseAddress, Timeout = Bound };
+
+        // Another client's connection would exceed the limit of this address, and the node would close a connection to make room.
+        await UntilReadyAsync(http);
         var all = new ParallelOptions { MaxDegreeOfParallelism = Connections };
         await Parallel.ForAsync(0, calls, all, async (i, _) => await call(http, i));
     }

@@ -84,6 +84,9 @@ internal sealed class LimitedNode : IAsyncDisposable
         ],
     };
 
+    public static Task UntilReadyAsync(HttpClient http) =>
+        Poll.UntilAsync("the node is ready", Bound, async () => (await http.GetAsync("/health/ready")).IsSuccessStatusCode);
+
     public Task<KafkaConnection> ConnectAsync(int? port = null) =>
         KafkaConnection.ConnectAsync("127.0.0.1", port ?? Process.Port, new KafkaConnectionOptions { RequestTimeout = Bound }, TimeProvider.System);
 
@@ -106,11 +109,8 @@ internal sealed class LimitedNode : IAsyncDisposable
         await Process.StartAsync();
         await using KafkaConnection connection = await ConnectAsync();
         await CallAsync(connection, new FindCoordinatorRequest { Key = "any" }, 3);
-        await UntilReadyAsync();
+        await UntilReadyAsync(Http);
     }
-
-    public Task UntilReadyAsync() =>
-        Poll.UntilAsync("the node is ready", Bound, async () => (await Http.GetAsync("/health/ready")).IsSuccessStatusCode);
 
     public async Task RegisterAsync(string subject, int bytes)
     {
