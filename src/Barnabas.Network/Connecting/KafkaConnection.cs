@@ -236,7 +236,13 @@ public sealed class KafkaConnection : IAsyncDisposable
         }
         catch (Exception e)
         {
-            IOException failure = new("The request could not be sent: " + e.Message, e);
+            // In TLS 1.3, a broker refuses a certificate after the handshake. Sending may then fail first, but only the receiver learns why.
+            if (Secured is not null && !_hasResponded)
+            {
+                await Ended.ConfigureAwait(false);
+            }
+
+            IOException failure = Volatile.Read(ref _failure) ?? new("The request could not be sent: " + e.Message, e);
             DisposeBatch(failure);
             Fail(failure);
         }
