@@ -62,7 +62,8 @@ public sealed class RedriveTests(Cluster cluster)
         Assert.Equal(1, Volatile.Read(ref asked));
     }
 
-    [Theory]
+    /// <summary>Runs alone: while another test listens to spans, each producer adds a trace header, and the record no longer fits.</summary>
+    [Theory(DisableParallelization = true)]
     [InlineData(CompressionCodec.None, 1_499_900)]
     [InlineData(CompressionCodec.Lz4, 2_000_000)]
     public async Task A_record_that_just_fits_its_topic_becomes_a_dead_letter_and_is_put_back(CompressionCodec codec, int size)
