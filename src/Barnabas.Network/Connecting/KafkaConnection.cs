@@ -21,6 +21,9 @@ public sealed class KafkaConnection : IAsyncDisposable
     private const int CorrelationIdPosition = 8;
     private const int StageBytes = 8 * 1024;
 
+    /// <summary>How long a failed send waits for a TLS alert. No alert comes if only sending has failed.</summary>
+    private static readonly TimeSpan AlertTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Transport _transport;
     private readonly KafkaConnectionOptions _options;
     private readonly TimeProvider _time;
@@ -239,7 +242,7 @@ public sealed class KafkaConnection : IAsyncDisposable
             // In TLS 1.3, a broker refuses a certificate after the handshake. Sending may then fail first, but only the receiver learns why.
             if (Secured is not null && !_hasResponded)
             {
-                await Ended.ConfigureAwait(false);
+                await Ended.WaitAsync(AlertTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             IOException failure = Volatile.Read(ref _failure) ?? new("The request could not be sent: " + e.Message, e);
