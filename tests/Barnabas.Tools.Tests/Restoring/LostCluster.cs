@@ -6,6 +6,7 @@ using Barnabas.Network.Serving;
 using Barnabas.Testing;
 using Barnabas.Testing.Clusters;
 using Barnabas.Tools.Tests.Running;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Tools.Tests.Restoring;
 
@@ -20,6 +21,7 @@ internal sealed class LostCluster : IAsyncDisposable
     public static readonly (string, string) NoHistory = ("barnabas.remote.storage.backup.history.ms", "0");
 
     private readonly TemporaryDirectory _directory = new();
+    private readonly LogLines _log = new() { Lowest = LogLevel.Warning };
     private readonly KafkaClusterOptions _options;
 
     private LostCluster(int brokers, Dictionary<string, string> settings, TestUser[]? users = null)
@@ -29,6 +31,7 @@ internal sealed class LostCluster : IAsyncDisposable
         _options = new KafkaClusterOptions
         {
             Brokers = brokers,
+            Logging = _log,
             Configuration = new Dictionary<string, string>(settings)
             {
                 ["barnabas.remote.storage.url"] = new Uri(Store).AbsoluteUri,
@@ -121,11 +124,24 @@ internal sealed class LostCluster : IAsyncDisposable
     }
 
     /// <summary>Runs dry runs beside the cluster until one promises what the test waits for.</summary>
-    public Task UntilPromisedAsync(string what, Func<JsonElement, bool> isReached, string flags = "") => Poll.UntilAsync(
-        what,
-        Bound,
-        async () => await RestoreAsync(1, $"--dry-run --output json {flags}".TrimEnd()) is { ExitCode: 0 } result && isReached(JsonElement.Parse(result.Out)[0]),
-        everyMilliseconds: 100);
+    public async Task UntilPromisedAsync(string what, Func<JsonElement, bool> isReached, string flags = "")
+    {
+        ToolResult? last = null;
+        try
+        {
+            await Poll.UntilAsync(what, Bound, IsPromisedAsync, everyMilliseconds: 100);
+        }
+        catch (TimeoutException timeout)
+        {
+            throw new TimeoutException($"{timeout.Message} The last dry run: {last}\nThe cluster's warnings:\n{_log}", timeout);
+        }
+
+        async Task<bool> IsPromisedAsync()
+        {
+            last = await RestoreAsync(1, $"--dry-run --output json {flags}".TrimEnd());
+            return last.ExitCode == 0 && isReached(JsonElement.Parse(last.Out)[0]);
+        }
+    }
 
     /// <summary>Returns the dry run of a consistent point that was begun after the call.</summary>
     public async Task<JsonElement> NextPointAsync(int count = 1)

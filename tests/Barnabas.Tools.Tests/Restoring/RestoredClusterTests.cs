@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Barnabas.Client;
+using Barnabas.Client.Administration.Transactions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Tools.Tests.Running;
@@ -51,6 +52,8 @@ public sealed class RestoredClusterTests
             await producer.CommitTransactionAsync();
         }
 
+        // The commit returns before its markers are written. A new coordinator would write them again, at further offsets.
+        await site.Kafka.UntilAsync(_ => HasCommittedAsync(site, "payer"), "the transaction to be complete");
         await using (var producer = site.Kafka.CreateProducer<string, string>())
         {
             await LostCluster.SendAsync(producer, Orders, "c0", "c1", "c2");
@@ -197,6 +200,12 @@ public sealed class RestoredClusterTests
 
     private static IEnumerable<string> Rows(JsonElement report, string listing, params string[] columns) =>
         report.GetProperty(listing).EnumerateArray().Select(row => string.Join(' ', columns.Select(column => row.GetProperty(column).ToString())));
+
+    private static async Task<bool> HasCommittedAsync(LostCluster site, string transactionalId)
+    {
+        var described = await site.Kafka.Admin.DescribeTransactionsAsync([transactionalId]);
+        return described.EnsureSuccess()[transactionalId].State == TransactionState.CompleteCommit;
+    }
 
     private static async Task CommitAsync(LostCluster site, params (TopicPartition Partition, OffsetAndMetadata Offset)[] offsets) =>
         (await site.Kafka.Admin.AlterConsumerGroupOffsetsAsync("billing", offsets.ToDictionary())).EnsureSuccess();
