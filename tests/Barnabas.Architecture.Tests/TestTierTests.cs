@@ -46,6 +46,11 @@ public sealed partial class TestTierTests
         ["tests/Barnabas.TestProcesses/Apache/ApacheKafka.cs"],
         Sources.HandWrittenFiles("tests").Where(static path => ReferenceVariable().IsMatch(Repository.Read(path))));
 
+    /// <summary>xUnit ignores the property on a test, unless the project runs all its tests in parallel.</summary>
+    [Fact]
+    public void Only_a_collection_asks_to_run_alone() =>
+        Assert.DoesNotContain(Sources.HandWrittenFiles("tests"), static path => IgnoredWishToRunAlone().IsMatch(Repository.Read(path)));
+
     [Fact]
     public void A_test_that_may_be_skipped_exists()
     {
@@ -70,4 +75,7 @@ public sealed partial class TestTierTests
 
     [GeneratedRegex(@"GetEnvironmentVariable\(""BARNABAS_REFERENCE")]
     private static partial Regex ReferenceVariable();
+
+    [GeneratedRegex(@"(?<!\[CollectionDefinition\(.*)\bDisableParallelization\s*=")]
+    private static partial Regex IgnoredWishToRunAlone();
 }

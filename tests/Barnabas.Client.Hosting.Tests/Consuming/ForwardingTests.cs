@@ -4,11 +4,14 @@ using Barnabas.Client.Records;
 
 namespace Barnabas.Client.Hosting.Tests.Consuming;
 
-/// <summary>A handler forwards its records with <c>Send</c>, and never flushes.</summary>
+/// <summary>
+/// A handler forwards its records with <c>Send</c>, and never flushes. The tests use up the loans of threads, which all producers share.
+/// </summary>
+[Collection<Alone>]
 public sealed class ForwardingTests(Cluster cluster)
 {
     /// <summary>The largest concurrency exceeds the number of threads that <c>Send</c> may block.</summary>
-    [Theory(DisableParallelization = true)]
+    [Theory]
     [InlineData(1, false)]
     [InlineData(1, true)]
     [InlineData(ThreadLoan.MaxThreads + 40, false)]
@@ -38,7 +41,7 @@ public sealed class ForwardingTests(Cluster cluster)
     }
 
     /// <summary>The same path keeps a pool of a fixed size from having all its threads blocked.</summary>
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Handler_that_may_block_no_thread_returns_and_its_service_still_commits_nothing()
     {
         string input = await cluster.NewTopicAsync();

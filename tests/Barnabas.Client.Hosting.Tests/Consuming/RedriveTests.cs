@@ -8,6 +8,7 @@ using Barnabas.Testing;
 namespace Barnabas.Client.Hosting.Tests.Consuming;
 
 /// <summary>A hosted service together with the code behind <c>barnabas redrive</c> and the console's button.</summary>
+[Collection<Alone>]
 public sealed class RedriveTests(Cluster cluster)
 {
     [Fact]
@@ -63,7 +64,7 @@ public sealed class RedriveTests(Cluster cluster)
     }
 
     /// <summary>Runs alone: while another test listens to spans, each producer adds a trace header, and the record no longer fits.</summary>
-    [Theory(DisableParallelization = true)]
+    [Theory]
     [InlineData(CompressionCodec.None, 1_499_900)]
     [InlineData(CompressionCodec.Lz4, 2_000_000)]
     public async Task A_record_that_just_fits_its_topic_becomes_a_dead_letter_and_is_put_back(CompressionCodec codec, int size)

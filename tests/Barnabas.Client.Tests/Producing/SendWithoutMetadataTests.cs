@@ -94,7 +94,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
     }
 
     /// <summary>Without loans, the pool would need minutes to start a thread for each of these callers.</summary>
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Burst_of_first_sends_leaves_the_pool_working_and_returns_its_threads()
     {
         const int Callers = 10 * ThreadLoan.MaxThreads;
@@ -114,7 +114,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
         Assert.Equal(before, after);
     }
 
-    [Theory(DisableParallelization = true)]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Beyond_the_limit_callbacks_have_their_timeouts_in_order_when_a_flush_or_close_returns(bool closes)
@@ -130,7 +130,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
         Assert.Empty(_log.Lines);
     }
 
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Beyond_the_limit_every_flush_in_progress_throws_a_failure_without_a_callback()
     {
         await using var producer = Producer();
@@ -146,7 +146,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
         Assert.Contains("records for t were not sent, and have no callback", Assert.Single(_log.Texts));
     }
 
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Beyond_the_limit_the_disposal_throws_a_failure_that_no_flush_has_thrown()
     {
         var producer = Producer();
@@ -158,7 +158,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
         await producer.DisposeAsync();
     }
 
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Beyond_the_limit_a_forced_close_calls_every_callback_before_it_returns()
     {
         var producer = Producer();
@@ -171,7 +171,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
         Assert.All(_told, static told => Assert.Equal("The producer is closed.", told.Error?.Message));
     }
 
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Beyond_the_limit_send_blocks_and_throws_once_the_waiting_records_fill_their_memory()
     {
         await using var producer = Producer(bufferMemory: 20_000);
@@ -192,7 +192,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
         Assert.Equal(19, _told.Count);
     }
 
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Beyond_the_limit_a_thread_of_the_application_still_blocks_and_throws()
     {
         await using var producer = Producer();
@@ -204,7 +204,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
         await Assert.ThrowsAsync<KafkaTimeoutException>(() => _time.RunAsync(sending, MaxBlock));
     }
 
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Beyond_the_limit_a_failure_goes_to_the_handler_s_service_and_not_to_a_later_flush()
     {
         await using var producer = Producer();
@@ -217,7 +217,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
         await producer.FlushAsync().WaitAsync(Bound);
     }
 
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Beyond_the_limit_a_flush_throws_the_failure_of_a_task_that_has_outlived_its_handler()
     {
         await using var producer = Producer();
@@ -230,7 +230,7 @@ public sealed class SendWithoutMetadataTests : IAsyncLifetime
     }
 
     /// <summary>Otherwise, the callers that follow a burst could block every thread that the burst's records need.</summary>
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task Beyond_the_limit_send_does_not_block_behind_records_that_have_their_metadata()
     {
         var serializer = new FirstValueWaits();

@@ -70,8 +70,8 @@ public sealed class HonestLoadTests(HonestLoadTests.Nodes nodes) : IClassFixture
 
     public static TheoryData<string> NamesForApache => [.. from load in Loads where !load.IsOnlyOurs select load.Name];
 
-    /// <summary>Runs alone, because the node's deadlines leave no time to share the cores with the abuse of other tests.</summary>
-    [Theory(DisableParallelization = true)]
+    /// <summary>The node's deadlines leave no time to share the cores, so this relies on the project's single collection.</summary>
+    [Theory]
     [MemberData(nameof(Names))]
     public Task Barnabas_carries(string load) => CarryAsync(BrokerKind.Barnabas, load);
 

@@ -16,7 +16,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
 
     private static long Records => Storm.IsOn ? 1_000_000 : 0;
 
-    [TimedFact]
+    [Fact]
     public async Task Clients_do_not_notice_that_each_node_is_killed_frozen_restarted_or_wiped()
     {
         await using LoadedCluster cluster = await LoadedCluster.StartAsync(Ours);
@@ -55,7 +55,7 @@ public sealed class ReplicationTests(ITestOutputHelper output)
     }
 
     /// <summary>Clients still reach the node, which goes on believing that it leads. Its consumers get no error until it disconnects them.</summary>
-    [TimedFact]
+    [Fact]
     public async Task A_node_that_is_cut_off_is_replaced_and_catches_up()
     {
         using ClusterNetwork network = await ClusterNetwork.CreateAsync(3);

@@ -5,7 +5,7 @@ public sealed class TroubledNodeTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(30);
 
-    [TimedFact]
+    [Fact]
     public async Task No_client_is_worse_off_than_with_the_last_release()
     {
         Storm.Require();

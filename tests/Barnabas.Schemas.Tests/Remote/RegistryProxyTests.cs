@@ -4,6 +4,8 @@ using Barnabas.Schemas.Remote;
 
 namespace Barnabas.Schemas.Tests.Remote;
 
+/// <summary>One of the tests replaces the proxy of the whole process.</summary>
+[Collection<Alone>]
 public sealed class RegistryProxyTests
 {
     private const string Version = """{"subject":"orders-value","id":7,"version":1,"schema":"x"}""";
@@ -37,7 +39,7 @@ public sealed class RegistryProxyTests
         Assert.Equal(["GET http://registry.invalid/subjects/orders-value/versions/1"], proxy.Requests);
     }
 
-    [Fact(DisableParallelization = true)]
+    [Fact]
     public async Task A_proxy_that_the_program_has_set_gets_the_calls_to_loopback_unless_it_bypasses_them()
     {
         using var tunnel = new CompanyProxy { Response = (200, Version) };
