@@ -27,15 +27,20 @@ public sealed class RulesAndUndoTests
         await using var site = await LostCluster.StartAsync(1);
         await site.Kafka.CreateTopicAsync("orders", 1, ("retention.ms", "86400000"));
         await site.WriteAsync(Orders, "a0", "a1");
+        await site.NextPointAsync();
         await site.DeleteRecordsAsync(before: 1);
         await site.DeleteOrdersAsync();
         await site.Kafka.ChangeRulesAsync("set all protected=true retention.ms=1h..7d name=prod.*");
 
-        Assert.Contains("name must match prod.*", (await site.UndoAsync()).Failed().Error);
-        await site.Kafka.ChangeRulesAsync("set all name=default");
-        (await site.UndoAsync()).Succeeded();
+        // The backup has two losses. The later one is the deletion of the topic.
+        string[] words = (await site.UndoAsync()).Failed().Error.Split();
+        string deletion = $"--yes --point {words[Array.LastIndexOf(words, "--point") + 1]}";
 
-        Assert.Contains((1, "a1"), await site.ReadAsync(Orders));
+        Assert.Contains("name must match prod.*", (await site.UndoAsync(deletion)).Failed().Error);
+        await site.Kafka.ChangeRulesAsync("set all name=default");
+        (await site.UndoAsync(deletion)).Succeeded();
+
+        Assert.Equal([(1, "a1")], await site.ReadAsync(Orders));
     }
 
     [Fact]
