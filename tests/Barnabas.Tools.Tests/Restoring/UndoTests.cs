@@ -126,6 +126,31 @@ public sealed class UndoTests
         Assert.Equal([(0, "c0")], await site.ReadAsync(new TopicPartition("orders", 1)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_new_topic_is_not_taken_for_a_restored_one_if_its_point_has_no_committed_record(bool commitsLater)
+    {
+        await using var site = await LostCluster.StartAsync(1, OnlyOnDemand);
+        await site.WriteAsync(Orders, "a0");
+        (await UndoPageTests.RunAsync(site, "topics delete orders --yes")).Succeeded();
+        await site.UntilGoneAsync(Orders.Topic);
+        await site.Kafka.CreateTopicAsync("orders", 1);
+        await using var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
+        await payer.InitTransactionsAsync();
+        payer.BeginTransaction();
+        await LostCluster.SendAsync(payer, Orders, "b0");
+        await SaveAsync(site);
+        await (commitsLater ? payer.CommitTransactionAsync() : payer.AbortTransactionAsync());
+        await Poll.UntilAsync("the marker", LostCluster.Bound, async () => await site.EndAsync(Orders) == 2);
+
+        (await site.UndoAsync()).Succeeded();
+
+        (long, string)[] expected = commitsLater ? [(0, "a0"), (1, "b0")] : [(0, "a0")];
+        Assert.Equal(expected, await site.ReadAsync(Orders));
+        Assert.Contains("nothing to undo", (await site.UndoAsync()).Succeeded().Out);
+    }
+
     [Fact]
     public async Task A_deleted_topic_comes_back_once_and_json_has_only_the_result()
     {

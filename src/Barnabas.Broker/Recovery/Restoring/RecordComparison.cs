@@ -14,14 +14,26 @@ internal static class RecordComparison
     private const int MaxBatchBytes = 1 << 30;
 
     /// <summary>
-    /// Whether a topic has the chain's records at their offsets. Null if the two have no record at any common offset.
+    /// Whether a topic has the chain's records at their offsets. Null if nothing at their common offsets shows that.
     /// </summary>
     public static async Task<bool?> HasRecordsOfAsync(TopicCopy topic, TopicChain chain)
     {
-        Dictionary<(int Partition, long Offset), Sample> samples = await SampleAsync(topic, chain.Ranges).ConfigureAwait(false);
-        if (samples.Count == 0)
+        PartitionReport[] common =
+        [
+            .. topic.Partitions.Zip(
+                chain.Ranges.Partitions,
+                static (own, other) => own with { Start = Math.Max(own.Start, other.Start), End = Math.Min(own.End, other.End) }),
+        ];
+        if (common.All(static range => range.Start >= range.End))
         {
             return null;
+        }
+
+        Dictionary<(int Partition, long Offset), Sample> samples = await SampleAsync(topic, common).ConfigureAwait(false);
+        if (samples.Count == 0)
+        {
+            // A restore writes no transactions, so an open or aborted one is a client's.
+            return await topic.HasTransactionsInAsync(common).ConfigureAwait(false) ? false : null;
         }
 
         var firsts = samples.Keys.GroupBy(static key => key.Partition).ToDictionary(static all => all.Key, static all => all.First().Offset);
@@ -44,15 +56,9 @@ internal static class RecordComparison
         return false;
     }
 
-    private static async Task<Dictionary<(int, long), Sample>> SampleAsync(TopicCopy topic, RestoredRanges ranges)
+    private static async Task<Dictionary<(int, long), Sample>> SampleAsync(TopicCopy topic, PartitionReport[] common)
     {
         Dictionary<(int, long), Sample> samples = [];
-        PartitionReport[] common =
-        [
-            .. topic.Partitions.Zip(
-                ranges.Partitions,
-                static (own, other) => own with { Start = Math.Max(own.Start, other.Start), End = Math.Min(own.End, other.End) }),
-        ];
         long wanted = Math.Min(MaxSamples, common.Sum(static range => Math.Max(0, range.End - range.Start)));
         await using var batches = topic.ReadCommittedAsync(static (_, _) => { }).GetAsyncEnumerator();
         while (samples.Count < wanted && await batches.MoveNextAsync().ConfigureAwait(false))
