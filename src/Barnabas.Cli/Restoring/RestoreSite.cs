@@ -72,7 +72,7 @@ internal sealed record RestoreSite(Invocation Run, AdminClient Admin, RemoteSegm
 
     /// <summary>
     /// Whether the cluster's topic is the result of an earlier restore of a chain, and not a client's new topic.
-    /// Null if it is long enough for that, but the backup has no record of both at a common offset.
+    /// Null if it is long enough for that, but nothing at the common offsets of both shows it.
     /// </summary>
     public async Task<bool?> IsRestoredAsync(TopicChain chain, TopicState present)
     {
