@@ -36,8 +36,14 @@ public sealed class WaitingCallTests
         kafka.Replies.On(ApiKey.Metadata, FakeReply.Change<MetadataResponse>(response =>
             response.Brokers[0].Port = Interlocked.Increment(ref responses) <= 2 ? closed : response.Brokers[0].Port));
         var error = new StringWriter();
-        await using var admin = new AdminClient(
-            new AdminOptions { BootstrapServers = kafka.BootstrapServers, Logging = new StandardErrorLogging(error) });
+
+        // The client bootstraps again when a retry finds the broker in its reconnect backoff. With equal backoffs, that is chance.
+        await using var admin = new AdminClient(new AdminOptions
+        {
+            BootstrapServers = kafka.BootstrapServers,
+            RetryBackoffMaxMs = 100,
+            Logging = new StandardErrorLogging(error),
+        });
 
         await admin.ListTopicsAsync();
 
