@@ -44,7 +44,9 @@ public sealed partial class SeveralLossesTests
         Assert.Equal(1, await site.CommittedAsync());
         await site.UntilSetAsync("retention.ms", "7200000");
 
-        string[] copy = Assert.Single(CommandsIn((await site.UndoAsync()).Failed().Error));
+        string left = (await site.UndoAsync()).Failed().Error;
+        Assert.Contains("The backup has an earlier loss of orders.", left);
+        string[] copy = Assert.Single(CommandsIn(left));
         await RunAsync(copy);
         Assert.Equal([(0, "stray")], await site.ReadAsync(new TopicPartition(copy[Array.IndexOf(copy, "--as") + 1], 0)));
     }
