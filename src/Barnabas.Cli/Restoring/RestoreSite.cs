@@ -72,7 +72,7 @@ internal sealed record RestoreSite(Invocation Run, AdminClient Admin, RemoteSegm
 
     /// <summary>
     /// Whether the cluster's topic is the result of an earlier restore of a chain, and not a client's new topic.
-    /// Null if it is long enough for that, but nothing at the common offsets of both shows it.
+    /// Null if the topic is long enough to be that result, but no record at the common offsets decides the question.
     /// </summary>
     public async Task<bool?> IsRestoredAsync(TopicChain chain, TopicState present)
     {

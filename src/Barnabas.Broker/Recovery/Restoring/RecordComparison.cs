@@ -14,7 +14,7 @@ internal static class RecordComparison
     private const int MaxBatchBytes = 1 << 30;
 
     /// <summary>
-    /// Whether a topic has the chain's records at their offsets. Null if nothing at their common offsets shows that.
+    /// Whether a topic has the chain's records at their offsets. Null if no record at the common offsets decides the question.
     /// </summary>
     public static async Task<bool?> HasRecordsOfAsync(TopicCopy topic, TopicChain chain)
     {
