@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Tests.Tiering;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Copying;
 using static Barnabas.Broker.Tests.Embedding.QuorumSite;
 
 namespace Barnabas.Broker.Tests.Backups;
@@ -26,12 +29,46 @@ public sealed class RoundTests
 
         string? FlawOf(RoundStep step, RoundReply ofSecond, bool isConfirmed = false)
         {
-            var reports = new RoundReports([1, 2]) { IsConfirmed = isConfirmed };
+            var reports = new RoundReports([1, 2], image) { IsConfirmed = isConfirmed };
             reports.Add(1, RoundStep.Prepare, new RoundReply { Led = [led] });
             reports.Add(2, step, ofSecond);
             reports.Add(1, RoundStep.Save, new RoundReply { Outcomes = [new LogOutcome(new SavedLog(topic, 0, new LogCopy(1, 0, 0, 1)))] });
-            var setup = new RoundSetup(Guid.Empty, Guid.Empty, Round: 1, TakenAtMs: 0, Excluded: []);
-            return reports.ToPoint(setup, new Dictionary<(Guid, int), SavedLog>(), image.Topics, BackupContents.OfCluster(image, "id", 0)).Flaw;
+            return PointOf(reports, image).Flaw;
+        }
+    }
+
+    [Fact]
+    public async Task A_point_is_flawed_if_a_copy_may_have_been_completed_after_the_marks()
+    {
+        await using var site = await TieredSite.StartAsync();
+        MetadataImage absent = site.Broker.Image;
+        await using var admin = site.NewAdmin();
+        var copy = new NewTopic("orders") { Configs = ImmutableDictionary<string, string>.Empty.Add(MirrorSetting.Key, "copying:backup/id") };
+        (await admin.CreateTopicsAsync([copy])).EnsureSuccess();
+        MetadataImage filling = await ImageWithAsync("copying:backup/id");
+        Assert.Null(await site.AlterAsync("orders", $"{MirrorSetting.Key}={MirrorSetting.Ended}"));
+        MetadataImage complete = await ImageWithAsync(MirrorSetting.Ended);
+
+        Assert.Null(FlawOf(absent, filling));
+        Assert.Null(FlawOf(filling, filling));
+        Assert.Null(FlawOf(complete, complete));
+        Assert.StartsWith("orders may be behind", FlawOf(filling, complete));
+        Assert.StartsWith("orders may be behind", FlawOf(absent, complete));
+
+        async Task<MetadataImage> ImageWithAsync(string mark)
+        {
+            await UntilAsync(() => site.Broker.Image.Configurations.OfTopic("orders").GetValueOrDefault(MirrorSetting.Key) == mark);
+            return site.Broker.Image;
+        }
+
+        static string? FlawOf(MetadataImage atStart, MetadataImage atEnd)
+        {
+            Guid topic = atEnd.Topics.Find("orders")!.Id;
+            var reports = new RoundReports([1], atStart) { IsConfirmed = true };
+            reports.Add(1, RoundStep.Save, new RoundReply { Outcomes = [new LogOutcome(new SavedLog(topic, 0, new LogCopy(1, 0, 0, 0)))] });
+            string? flaw = PointOf(reports, atEnd).Flaw;
+            Assert.Equal(flaw, reports.Shortfalls.GetValueOrDefault(topic));
+            return flaw;
         }
     }
 
@@ -49,5 +86,11 @@ public sealed class RoundTests
         clock.Step(TimeSpan.FromHours(-1));
 
         await UntilAsync(() => site.Metric(Age) > 0);
+    }
+
+    private static RestorePoint PointOf(RoundReports reports, MetadataImage image)
+    {
+        var setup = new RoundSetup(Guid.Empty, Guid.Empty, Round: 1, TakenAtMs: 0, Excluded: []);
+        return reports.ToPoint(setup, new Dictionary<(Guid, int), SavedLog>(), image.Topics, BackupContents.OfCluster(image, "id", 0));
     }
 }

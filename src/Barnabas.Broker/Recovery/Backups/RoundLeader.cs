@@ -71,7 +71,7 @@ internal sealed class RoundLeader(
         {
             RenewsBefore = list.Latest.Round - (ErasuresPerRenewal * Math.Max(RoundsPerErasure, 2)),
         };
-        var reports = new RoundReports(image.Cluster.Brokers.Where(static one => !one.Value.Fenced).Select(static one => one.Key));
+        var reports = new RoundReports(image.Cluster.Brokers.Where(static one => !one.Value.Fenced).Select(static one => one.Key), image);
         long token = _random.NextInt64();
         await AskAsync(reports, _ => new RoundQuery(RoundStep.Prepare, token) { Setup = setup, Consistent = AgeOf(list) })
             .ConfigureAwait(false);

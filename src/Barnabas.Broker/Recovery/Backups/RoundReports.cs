@@ -1,10 +1,13 @@
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Broker.Backups;
 
 /// <summary>Collects what the brokers report in one round, and makes the point from it. No I/O; owned by the round.</summary>
-internal sealed class RoundReports(IEnumerable<int> brokers)
+/// <param name="brokers">The brokers that are asked.</param>
+/// <param name="atStart">The metadata from before the marks.</param>
+internal sealed class RoundReports(IEnumerable<int> brokers, MetadataImage atStart)
 {
     private const string SlowBroker = "The restore point may contain partial transactions, because a broker responded too slowly.";
 
@@ -118,6 +121,13 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
                     logs.Add(behind);
                 }
             }
+
+            if (MayHaveBeenFilled(topic))
+            {
+                string reason = $"{topic.Name} may be behind, because it was created, or its restore or mirroring ended, during the backup.";
+                Shortfalls.TryAdd(topic.Id, reason);
+                flaw ??= reason;
+            }
         }
 
         return new RestorePoint
@@ -135,6 +145,16 @@ internal sealed class RoundReports(IEnumerable<int> brokers)
 
     private static bool IsOutdated(LedLog log, TopicsImage topics) =>
         topics.Partition(log.TopicId, log.Partition)?.LeaderEpoch != log.LeaderEpoch;
+
+    private static bool IsCopy(IReadOnlyDictionary<string, string> settings) =>
+        MirrorSetting.Parse(settings.GetValueOrDefault(MirrorSetting.Key)) is not null;
+
+    /// <summary>
+    /// The settings are newer than the marks. They may say that a copy is complete, although its last records followed the marks.
+    /// A topic that was unknown at the start may have been a copy too.
+    /// </summary>
+    private bool MayHaveBeenFilled(SavedTopic topic) =>
+        !IsCopy(topic.Settings) && (atStart.Topics.Find(topic.Id) is null || IsCopy(atStart.Configurations.OfTopic(topic.Name)));
 
     /// <summary>A controller that this broker cannot reach may have elected others, but then one of them knows.</summary>
     private bool HaveAllAgreed(TopicsImage topics) => _errors.Count == 0 && !_hasNewRoles
