@@ -73,8 +73,13 @@ internal sealed class TopicLineage
 
     public bool IsFollower(Guid id) => _states[id].Last() is var last && SourceOf(last) != id;
 
-    /// <summary>The first state of the topic into which a topic was restored, if it was.</summary>
-    public TopicState? SuccessorOf(Guid id) => _successors.TryGetValue(id, out Guid later) ? _states[later].First() : null;
+    /// <summary>
+    /// The first state of the topic into which a topic was restored, if it was. Flawed points are passed over, because the backup
+    /// may take several rounds to save the restored records.
+    /// </summary>
+    public TopicState? SuccessorOf(Guid id) => _successors.TryGetValue(id, out Guid later)
+        ? _states[later].FirstOrDefault(static state => state.Kept.IsUsable, _states[later].Last())
+        : null;
 
     public bool IsResultOfRestore(Guid id) => _successors.ContainsValue(id);
 

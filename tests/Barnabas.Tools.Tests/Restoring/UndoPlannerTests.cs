@@ -7,7 +7,7 @@ namespace Barnabas.Tools.Tests.Restoring;
 
 /// <summary>
 /// A history is a list of states such as "A:0-9:30:held=A": the topic, its offsets, its retention in days, and any mark. The points
-/// are numbered from 1, and are a minute apart.
+/// are numbered from 1, and are a minute apart. The state of a flawed point ends with "?".
 /// </summary>
 public sealed class UndoPlannerTests
 {
@@ -54,6 +54,10 @@ public sealed class UndoPlannerTests
     [InlineData("A:0-5:7 B:0-1:7", "C:0-5:7", "AC", "Copy B since 2 (passed over)")]
     [InlineData("A:0-5:7 A:5-9:7", "B:5-9:7", "AB", "Copy A since 1 (passed over)")]
     [InlineData("A:0-5:7 A:0-9:7", "B:0-5:7", "AB", "Copy A since 2 (passed over)")]
+    [InlineData("A:0-9:7 B:0-5:7?", "B:0-9:7", "AB", "")]
+    [InlineData("A:0-9:7 B:0-0:7? B:0-5:7? B:0-9:7", "B:0-12:7", "AB", "")]
+    [InlineData("A:0-9:7 B:0-5:7? B:0-9:7?", null, "AB", "Restore B since 3")]
+    [InlineData("A:0-5:7 A:0-9:7 B:0-2:7? B:0-5:7", "B:0-12:7", "AB", "Copy A since 2 (passed over)")]
     public void A_restore_is_not_repeated_and_hides_nothing(string history, string? present, string links, string expected) =>
         Assert.Equal(expected, Losses(history, present, links, ageMs: 0));
 
@@ -141,7 +145,7 @@ public sealed class UndoPlannerTests
 
     private static TopicState StateOf(string text, long round)
     {
-        string[] parts = text.Split(':');
+        string[] parts = text.TrimEnd('?').Split(':');
         long[] offsets = [.. parts[1].Split('-').Select(long.Parse)];
         Dictionary<string, string> settings = new() { ["retention.ms"] = $"{Math.Max(-1, long.Parse(parts[2]) * Day)}" };
         if (parts is [_, _, _, var mark])
@@ -150,7 +154,8 @@ public sealed class UndoPlannerTests
         }
 
         var topic = new SavedTopic("orders", IdOf(text[0]), settings, [new SavedPartition([1], 0)]);
-        var kept = new KeptPoint("", KeptFor.History, round, Began + (round * 60_000), 0, []);
+        PointGrade grade = text.EndsWith('?') ? PointGrade.Flawed : PointGrade.Consistent;
+        var kept = new KeptPoint("", KeptFor.History, round, Began + (round * 60_000), 0, []) { Grade = grade };
         Dictionary<int, LogCopy> copies = new() { [0] = new LogCopy(0, offsets[0], offsets[0], offsets[1]) };
         return new TopicState(kept, topic, TopicLimits.Of(topic, defaults: null), copies);
     }
