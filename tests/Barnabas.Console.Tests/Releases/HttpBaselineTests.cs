@@ -53,6 +53,8 @@ public sealed partial class HttpBaselineTests
             lines.UnionWith(type?.EndsWith("json", StringComparison.Ordinal) == true ? FieldsOf(JsonNode.Parse(text), $"{method} {path}: $") : []);
         }
 
+        // A list does not wait long for the age of the lag, which is null until it is known.
+        await site.UntilAsync("GET groups", static list => list["groups"]!.AsArray().Any(static group => group!["ageMs"] is not null));
         await NoteAsync("POST", "/subjects/orders-value/versions", schema);
         await NoteAsync("POST", "/subjects/orders-value", schema);
         await NoteAsync("POST", "/compatibility/subjects/orders-value/versions/latest", schema);
