@@ -59,7 +59,7 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
             throw Refusal($"Another restore holds the topic, or was interrupted. {RestoreText.Remedy(Name)}");
         }
 
-        if (present.Mark is null && MirrorSetting.Parse(present.Topic.Settings.GetValueOrDefault(MirrorSetting.Key)) is not null)
+        if (present.Mark is null && MirrorSetting.Of(present.Topic.Settings) is not null)
         {
             throw Refusal($"A mirror is filling the topic ({MirrorSetting.Key}). {UseCopy}");
         }

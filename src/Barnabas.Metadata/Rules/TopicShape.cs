@@ -21,7 +21,7 @@ internal sealed record TopicShape(string Name, int Partitions, int Replicas, IRe
     public Func<string, string?> Defaults { get; init; } = static _ => null;
 
     /// <summary>The mark of a restore or a mirror that writes to the topic; null if there is none.</summary>
-    public MirrorSetting? Mark => MirrorSetting.Parse(Settings.GetValueOrDefault(MirrorSetting.Key));
+    public MirrorSetting? Mark => MirrorSetting.Of(Settings);
 
     /// <summary>Whether all records come from a backup or another cluster.</summary>
     public bool IsCopy => Mark is { IsOriginal: false };

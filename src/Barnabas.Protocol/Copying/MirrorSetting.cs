@@ -44,6 +44,9 @@ internal sealed record MirrorSetting(string SourceCluster, string DestinationClu
             : null;
     }
 
+    /// <summary>Returns null unless the settings are those of a copy.</summary>
+    public static MirrorSetting? Of(IReadOnlyDictionary<string, string> settings) => Parse(settings.GetValueOrDefault(Key));
+
     /// <summary>Whether a restore holds the topic with this value.</summary>
     public static bool IsOfRestore(string? value) => Parse(value)?.SourceCluster == Backup;
 

@@ -29,7 +29,7 @@ internal sealed class MirrorMetrics(GroupCoordinator groups, Func<MetadataImage>
     [
         .. from settings in image.Configurations.Resources
            where settings.Key.Type == ConfigResourceType.Topic
-           where MirrorSetting.Parse(settings.Value.GetValueOrDefault(MirrorSetting.Key)) is { SourceCluster: not MirrorSetting.Backup }
+           where MirrorSetting.Of(settings.Value) is { SourceCluster: not MirrorSetting.Backup }
            let topic = image.Topics.Find(settings.Key.Name)
            where topic is not null
            select topic,

@@ -91,9 +91,5 @@ internal sealed class TransactionCheck(
            select (new PartitionName(partition.Id.Topic, partition.Id.Partition), producer),
     ];
 
-    private bool IsMirror(string topic)
-    {
-        var settings = image().Configurations.Of(new ConfigResource(ConfigResourceType.Topic, topic));
-        return MirrorSetting.Parse(settings.GetValueOrDefault(MirrorSetting.Key)) is not null;
-    }
+    private bool IsMirror(string topic) => MirrorSetting.Of(image().Configurations.OfTopic(topic)) is not null;
 }

@@ -146,15 +146,13 @@ internal sealed class RoundReports(IEnumerable<int> brokers, MetadataImage atSta
     private static bool IsOutdated(LedLog log, TopicsImage topics) =>
         topics.Partition(log.TopicId, log.Partition)?.LeaderEpoch != log.LeaderEpoch;
 
-    private static bool IsCopy(IReadOnlyDictionary<string, string> settings) =>
-        MirrorSetting.Parse(settings.GetValueOrDefault(MirrorSetting.Key)) is not null;
-
     /// <summary>
     /// The settings are newer than the marks. They may say that a copy is complete, although its last records followed the marks.
     /// A topic that was unknown at the start may have been a copy too.
     /// </summary>
     private bool MayHaveBeenFilled(SavedTopic topic) =>
-        !IsCopy(topic.Settings) && (atStart.Topics.Find(topic.Id) is null || IsCopy(atStart.Configurations.OfTopic(topic.Name)));
+        MirrorSetting.Of(topic.Settings) is null
+        && (atStart.Topics.Find(topic.Id) is null || MirrorSetting.Of(atStart.Configurations.OfTopic(topic.Name)) is not null);
 
     /// <summary>A controller that this broker cannot reach may have elected others, but then one of them knows.</summary>
     private bool HaveAllAgreed(TopicsImage topics) => _errors.Count == 0 && !_hasNewRoles

@@ -26,7 +26,7 @@ internal sealed record TopicHistory(PointHistory Points, IReadOnlyList<TopicStat
 
     /// <summary>Whether compaction was turned on during these points. A restore turns it off while it fills a topic, which does not count.</summary>
     public bool BecameCompacted => States
-        .Where(static state => MirrorSetting.Parse(state.Topic.Settings.GetValueOrDefault(MirrorSetting.Key)) is null or { IsOriginal: true })
+        .Where(static state => MirrorSetting.Of(state.Topic.Settings) is null or { IsOriginal: true })
         .Select(static state => state.Limits.IsCompacted)
         .ToList() is [false, ..] compacted && compacted.Contains(true);
 

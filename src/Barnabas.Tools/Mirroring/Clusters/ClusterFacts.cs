@@ -68,7 +68,7 @@ internal sealed record TopicFacts(string Name, Guid Id, IReadOnlyList<Leader> Le
     public IEnumerable<TopicPartition> Partitions => Leaders.Select((_, index) => new TopicPartition(Name, index));
 
     /// <summary>Null unless the topic is a copy.</summary>
-    public MirrorSetting? Mirror => MirrorSetting.Parse(Settings.GetValueOrDefault(MirrorSetting.Key));
+    public MirrorSetting? Mirror => MirrorSetting.Of(Settings);
 
     public bool HasEnded => Settings.GetValueOrDefault(MirrorSetting.Key) == MirrorSetting.Ended;
 
