@@ -29,6 +29,10 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
 
     public static Task<EmbeddedBroker> StartAsync(params (string Key, string Value)[] settings) => StartAsync(TimeProvider.System, settings);
 
+    /// <summary>For tests that expect the result of an automatic topic creation, which a slow disk could otherwise time out.</summary>
+    public static Task<EmbeddedBroker> StartWithStoppedClockAsync(params (string Key, string Value)[] settings) =>
+        StartAsync(new ManualTime(), settings);
+
     public static async Task<EmbeddedBroker> StartAsync(TimeProvider time, params (string Key, string Value)[] settings)
     {
         var options = new KafkaClusterOptions { Configuration = settings.ToDictionary(static pair => pair.Key, static pair => pair.Value), Time = time };

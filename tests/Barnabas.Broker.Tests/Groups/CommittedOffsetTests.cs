@@ -35,7 +35,7 @@ public sealed class CommittedOffsetTests(ITestOutputHelper output)
     {
         await using var broker = await EmbeddedBroker.StartAsync();
         var id = await CreateTopicAsync(broker, "orders", 1);
-        await FetchAsync(broker, "g", id, 0);
+        await broker.PrepareAsync("g");
         for (short version = 0; version <= Commits; version++)
         {
             var committed = await broker.CallAsync(CommitOf("g", "orders", id, (0, version)), version);
@@ -60,7 +60,7 @@ public sealed class CommittedOffsetTests(ITestOutputHelper output)
     [Fact]
     public async Task Topic_of_offsets_is_made_on_first_use_with_its_settings()
     {
-        await using var broker = await EmbeddedBroker.StartAsync(
+        await using var broker = await EmbeddedBroker.StartWithStoppedClockAsync(
             ("offsets.topic.num.partitions", "3"),
             ("offsets.topic.segment.bytes", "2000000"),
             ("auto.create.topics.enable", "false"));
@@ -111,6 +111,7 @@ public sealed class CommittedOffsetTests(ITestOutputHelper output)
         await broker.RestartAsync();
 
         Assert.Equal([(0, -1L)], await FetchAsync(broker, "deleted", id, 0));
+        Assert.Equal([(0, 1L)], await FetchAsync(broker, "kept", id, 0));
         var listed = await broker.CallAsync(new ListGroupsRequest(), 5);
         Assert.Equal([("kept", "Empty", "classic")], listed.Groups.Select(group => (group.GroupId, group.GroupState, group.GroupType)));
     }
@@ -122,9 +123,9 @@ public sealed class CommittedOffsetTests(ITestOutputHelper output)
         Tier.RequireAll();
         const int Groups = 1000;
         const int Partitions = 100;
-        await using var broker = await EmbeddedBroker.StartAsync();
+        await using var broker = await EmbeddedBroker.StartAsync(("offsets.topic.num.partitions", "1"));
         var id = await CreateTopicAsync(broker, "orders", Partitions);
-        await FetchAsync(broker, "g", id, 0);
+        await broker.PrepareAsync("g");
         long started = Stopwatch.GetTimestamp();
         for (int group = 0; group < Groups; group++)
         {
@@ -195,7 +196,7 @@ public sealed class CommittedOffsetTests(ITestOutputHelper output)
 
     private static async Task CommitAsync(EmbeddedBroker broker, string group, string topic, Guid id, params (int Partition, long Offset)[] offsets)
     {
-        await FetchAsync(broker, group, id, 0);
+        await broker.PrepareAsync(group);
         var committed = await broker.CallAsync(CommitOf(group, topic, id, offsets), Commits);
         Assert.All(committed.Topics.Single().Partitions, partition => Assert.Equal(ErrorCode.None, partition.ErrorCode));
     }
@@ -203,19 +204,14 @@ public sealed class CommittedOffsetTests(ITestOutputHelper output)
     /// <summary>The offsets as soon as the group's coordinator gives them; until then it may only be loading.</summary>
     private static async Task<IReadOnlyList<(int Partition, long Offset)>> FetchAsync(EmbeddedBroker broker, string group, Guid id, params int[] partitions)
     {
-        await broker.CallAsync(new FindCoordinatorRequest { Key = group, KeyType = 0 }, 3);
-        long started = Stopwatch.GetTimestamp();
-        while (true)
+        OffsetFetchResponse.OffsetFetchResponseGroup fetched = new();
+        await Wait.UntilAsync(async () =>
         {
-            var fetched = (await broker.CallAsync(FetchOf(group, id, partitions), Fetches)).Groups.Single();
-            if (fetched.ErrorCode == ErrorCode.None)
-            {
-                return [.. fetched.Topics.Single().Partitions.Select(partition => (partition.PartitionIndex, partition.CommittedOffset))];
-            }
-
-            Assert.Equal(ErrorCode.CoordinatorLoadInProgress, fetched.ErrorCode);
-            Assert.True(Stopwatch.GetElapsedTime(started) < TimeSpan.FromMinutes(1), "The coordinator does not end loading.");
-        }
+            fetched = (await broker.CallAsync(FetchOf(group, id, partitions), Fetches)).Groups.Single();
+            return fetched.ErrorCode != ErrorCode.CoordinatorLoadInProgress;
+        });
+        Assert.Equal(ErrorCode.None, fetched.ErrorCode);
+        return [.. fetched.Topics.Single().Partitions.Select(partition => (partition.PartitionIndex, partition.CommittedOffset))];
     }
 
     private static OffsetCommitRequest CommitOf(string group, string topic, Guid id, params (int Partition, long Offset)[] offsets) => new()

@@ -12,7 +12,7 @@ public sealed class FindCoordinatorTests
     [Fact]
     public async Task The_first_to_look_for_a_group_causes_the_topic_of_groups()
     {
-        await using var broker = await EmbeddedBroker.StartAsync(("offsets.topic.num.partitions", "3"));
+        await using var broker = await EmbeddedBroker.StartWithStoppedClockAsync(("offsets.topic.num.partitions", "3"));
 
         var found = await broker.CallAsync(new FindCoordinatorRequest { Key = "g" }, 0);
 
@@ -25,7 +25,7 @@ public sealed class FindCoordinatorTests
     [Fact]
     public async Task Many_groups_are_found_at_once()
     {
-        await using var broker = await EmbeddedBroker.StartAsync();
+        await using var broker = await EmbeddedBroker.StartWithStoppedClockAsync();
 
         var found = await broker.CallAsync(new FindCoordinatorRequest { CoordinatorKeys = ["a", "b"] }, 6);
 
@@ -38,7 +38,7 @@ public sealed class FindCoordinatorTests
     [InlineData(6)]
     public async Task The_coordinator_of_a_transaction_is_found(short version)
     {
-        await using var broker = await EmbeddedBroker.StartAsync();
+        await using var broker = await EmbeddedBroker.StartWithStoppedClockAsync();
 
         var found = await broker.CallAsync(version < 4 ? new() { Key = "k", KeyType = Transaction } : new FindCoordinatorRequest { CoordinatorKeys = ["k"], KeyType = Transaction }, version);
 

@@ -10,8 +10,14 @@ internal static class GroupBroker
     /// <summary>Has the coordinator of a group created and loaded.</summary>
     public static async Task PrepareAsync(this EmbeddedBroker broker, string group)
     {
-        Assert.Equal(ErrorCode.None, (await broker.CallAsync(new FindCoordinatorRequest { Key = group }, 0)).ErrorCode);
+        // FindCoordinator waits only five seconds for the topic, and may name the broker before a slow disk has the logs.
         var error = ErrorCode.None;
+        await Wait.UntilAsync(async () =>
+        {
+            error = (await broker.CallAsync(new FindCoordinatorRequest { Key = group }, 0)).ErrorCode;
+            return error != ErrorCode.CoordinatorNotAvailable;
+        });
+        Assert.Equal(ErrorCode.None, error);
         await Wait.UntilAsync(async () =>
         {
             error = (await broker.CallAsync(new OffsetFetchRequest { GroupId = group, Topics = null }, 7)).ErrorCode;

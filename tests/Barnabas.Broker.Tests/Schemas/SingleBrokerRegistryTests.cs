@@ -77,7 +77,7 @@ public sealed class SingleBrokerRegistryTests
     [Fact]
     public async Task A_topic_that_a_client_creates_by_asking_for_it_can_hold_a_registry()
     {
-        await using var node = await EmbeddedBroker.StartAsync(("num.partitions", "3"));
+        await using var node = await EmbeddedBroker.StartWithStoppedClockAsync(("num.partitions", "3"));
 
         await node.CallAsync(new MetadataRequest { Topics = [new() { Name = Topic }], AllowAutoTopicCreation = true }, 9);
 

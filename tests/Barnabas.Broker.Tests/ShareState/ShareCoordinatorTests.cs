@@ -86,7 +86,7 @@ public sealed class ShareCoordinatorTests
     [Fact]
     public async Task FindCoordinator_creates_the_topic_only_for_a_valid_key()
     {
-        await using var broker = await EmbeddedBroker.StartAsync((Partitions, "3"));
+        await using var broker = await EmbeddedBroker.StartWithStoppedClockAsync((Partitions, "3"));
         Assert.Equal(ErrorCode.InvalidRequest, (await FindAsync(SomeKey, 5)).ErrorCode);
         Assert.Equal(ErrorCode.InvalidRequest, (await FindAsync("workers", 6)).ErrorCode);
         Assert.Null(broker.Broker.Image.Topics.Find(TopicName.ShareGroupState));

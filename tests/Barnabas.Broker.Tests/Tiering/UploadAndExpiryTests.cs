@@ -74,6 +74,9 @@ public sealed class UploadAndExpiryTests
             call == StoreCall.Put && key.EndsWith("manifest", StringComparison.Ordinal) ? StoreOutcome.FailAfterEffect : StoreOutcome.Succeed;
 
         await site.ProduceAsync(Topic, 9);
+
+        // The first errors may come from a metadata topic that does not exist yet.
+        await UntilAsync(() => site.Broker.Monitor.Impairment?.Contains("access denied", StringComparison.Ordinal) == true);
         await UntilAsync(() => site.Metric(Metrics + "remotecopyerrors") >= 3);
 
         Assert.Equal(0, site.LogOf(Topic)!.LocalLogStartOffset);

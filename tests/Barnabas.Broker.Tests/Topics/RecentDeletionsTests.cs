@@ -96,7 +96,7 @@ public sealed class RecentDeletionsTests
     [Slow]
     public async Task Topic_is_hidden_only_from_a_connection_that_has_deleted_and_not_produced(bool deletes, bool produces, ErrorCode expected)
     {
-        await using EmbeddedBroker broker = await EmbeddedBroker.StartAsync();
+        await using EmbeddedBroker broker = await EmbeddedBroker.StartWithStoppedClockAsync();
         await using KafkaConnection connection = await broker.ConnectAsync();
         await broker.CreateTopicAsync("orders");
         if (produces)
