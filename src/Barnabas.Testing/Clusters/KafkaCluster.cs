@@ -38,6 +38,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     private readonly ClusterWatch _watch;
     private readonly ClusterSecurity? _security;
     private readonly Lazy<RegistryServer> _registry;
+    private readonly HeldPorts _ports = new();
     private readonly string? _otherBrokers;
     private volatile bool _isDisposed;
 
@@ -51,7 +52,11 @@ public sealed class KafkaCluster : IAsyncDisposable
         var network = new MemoryNetwork(Time);
         var progress = new ClusterProgress();
         string? clusterId = options.Brokers == 1 ? null : KafkaUuid.ToText(KafkaUuid.Create(new Random(options.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue))));
-        Nodes = [.. Enumerable.Range(1, options.Brokers).Select(id => new KafkaNode(id, options, clusterId, _directory, network, new(id, Replies, progress, Time), Time) { Security = _security })];
+        Nodes =
+        [
+            .. Enumerable.Range(1, options.Brokers).Select(id =>
+                new KafkaNode(id, options, clusterId, _directory, network, _ports, new(id, Replies, progress, Time), Time) { Security = _security }),
+        ];
         _dialer = options.InMemoryConnections ? new MemoryDialer(port => Nodes.FirstOrDefault(node => node.Port == port)?.BrokerIfRunning, Time) : null;
         _admin = new(() => CreateAdmin());
         _watch = new(() => Admin, progress, new LocalWorkers(() => BootstrapServers, _dialer));
@@ -360,6 +365,7 @@ public sealed class KafkaCluster : IAsyncDisposable
 
         // Nobody will read the files again, so there is no need to flush them.
         await KillAsync().ConfigureAwait(false);
+        _ports.Dispose();
         if (!_options.InMemoryDisk && Directory.Exists(_directory))
         {
             Directory.Delete(_directory, recursive: true);

@@ -1,7 +1,6 @@
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Network.Serving;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing.Clusters;
 using Barnabas.Testing.Disks;
@@ -20,6 +19,7 @@ public sealed class KafkaNode
     private readonly RunningTime _time;
     private readonly FrozenClockDriver _clock;
     private readonly MemoryNetwork _network;
+    private readonly HeldPorts _ports;
     private readonly RequestTap _tap;
     private readonly NodeMemory _memory;
     private volatile KafkaBroker? _broker;
@@ -32,15 +32,18 @@ public sealed class KafkaNode
     /// <param name="clusterId">The id that all brokers share; null if there is only one, which chooses it.</param>
     /// <param name="directory">The location of the log directory.</param>
     /// <param name="network">Connects the brokers.</param>
+    /// <param name="ports">Keeps the port for clients while the broker is stopped.</param>
     /// <param name="tap">Intercepts client requests.</param>
     /// <param name="time">The cluster's clock.</param>
-    internal KafkaNode(int id, KafkaClusterOptions options, string? clusterId, string directory, MemoryNetwork network, RequestTap tap, RunningTime time)
+    internal KafkaNode(
+        int id, KafkaClusterOptions options, string? clusterId, string directory, MemoryNetwork network, HeldPorts ports, RequestTap tap, RunningTime time)
     {
         Id = id;
         _options = options;
         ClusterId = clusterId;
         DataDirectory = Path.Combine(directory, options.Brokers == 1 ? "data" : $"data-{id}");
         _network = network;
+        _ports = ports;
         _tap = tap;
         _time = time;
         _clock = new(options.Time, time);
@@ -127,6 +130,7 @@ public sealed class KafkaNode
             Disk = Disk,
             HostMemory = _memory,
             ObjectStore = _options.ObjectStore,
+            Bind = _ports.Bind,
             Decorate = _tap.Decorate,
             ClusterId = ClusterId,
             BootstrapRefusal = BootstrapRefusal,
@@ -136,7 +140,7 @@ public sealed class KafkaNode
             options = options with
             {
                 Dialer = _network.DialerOf(NodeProperties.HostOf(Id)),
-                Bind = (endpoint, settings) => NodeProperties.IsBetweenNodes(endpoint.Name) ? _network.Bind(endpoint) : Acceptor.Bind(endpoint, settings),
+                Bind = (endpoint, settings) => NodeProperties.IsBetweenNodes(endpoint.Name) ? _network.Bind(endpoint) : _ports.Bind(endpoint, settings),
             };
         }
 

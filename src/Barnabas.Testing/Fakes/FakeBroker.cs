@@ -5,6 +5,7 @@ using Barnabas.Network.Transports;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
+using Barnabas.Testing.Clusters;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Testing.Fakes;
@@ -19,6 +20,7 @@ public sealed class FakeBroker : RecordedScript, IRequestProcessor, IAsyncDispos
     private readonly bool _overTcp;
     private readonly ConcurrentDictionary<ApiKey, (short Lowest, short Highest)> _ranges = new();
     private readonly ListenerEndpoint _listener;
+    private readonly HeldPorts _ports = new();
     private SocketServer? _server;
     private int _connections;
 
@@ -74,7 +76,8 @@ public sealed class FakeBroker : RecordedScript, IRequestProcessor, IAsyncDispos
     /// <summary>Listens again after <see cref="StopAsync"/>, on the same port.</summary>
     public void Start()
     {
-        var server = new SocketServer(new() { ConnectionsMaxIdle = TimeSpan.Zero }, this, _cluster.Time, NullLogger<SocketServer>.Instance);
+        var options = new SocketServerOptions { ConnectionsMaxIdle = TimeSpan.Zero, Bind = _ports.Bind };
+        var server = new SocketServer(options, this, _cluster.Time, NullLogger<SocketServer>.Instance);
         if (_overTcp)
         {
             server.Bind([_listener]);
@@ -130,7 +133,11 @@ public sealed class FakeBroker : RecordedScript, IRequestProcessor, IAsyncDispos
         _ = ReplyAsync(request, asked, correlation, reply);
     }
 
-    public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync().ConfigureAwait(false);
+        _ports.Dispose();
+    }
 
     /// <summary>Accepts a connection through memory, or returns null if it is refused.</summary>
     internal Transport? Accept(EndPoint client)
