@@ -1,9 +1,9 @@
 # An image that takes the place of Apache Kafka's: the same variables, directories and scripts (docs/operate/containers.md).
 #   docker build -t barnabas . && docker run -p 9092:9092 barnabas
 
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
 # ASP.NET Core is needed only for barnabas.http.listener; without that key, dotnet/runtime will do.
-ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:11.0
 # The same for the builder's own architecture.
 ARG NATIVE_IMAGE=$RUNTIME_IMAGE
 

@@ -107,7 +107,7 @@ source tests/runner/build.sh
 source tests/runner/logs.sh
 source tests/runner/run.sh
 
-command -v dotnet >/dev/null || give_up "The .NET SDK 10 or later is needed: https://dotnet.microsoft.com/download"
+command -v dotnet >/dev/null || give_up "The .NET SDK 11 or later is needed: https://dotnet.microsoft.com/download"
 find_runtime
 mkdir -p "$results"
 rm -f "$results"/*.{log,xml}

@@ -160,7 +160,7 @@ build_plain() {
 
 build() {
     if ! command -v dotnet >/dev/null; then
-        echo "The .NET SDK 10 or later is needed to build the broker: https://dotnet.microsoft.com/download" >&2
+        echo "The .NET SDK 11 or later is needed to build the broker: https://dotnet.microsoft.com/download" >&2
         exit 1
     fi
     if [ "$mode" = --background ]; then

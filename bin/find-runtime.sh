@@ -1,10 +1,10 @@
 # Sourced by the scripts that start our executables. An executable finds .NET only in the system's default place, or through DOTNET_ROOT.
 
-# has_runtime DIRECTORY: whether .NET 10 or later is installed there.
+# has_runtime DIRECTORY: whether .NET 11 or later is installed there.
 has_runtime() {
     local version
     [ -n "$1" ] && [ -d "$1/host/fxr" ] || return 1
-    for version in "$1"/shared/Microsoft.NETCore.App/[1-9][0-9].*; do
+    for version in "$1"/shared/Microsoft.NETCore.App/{1[1-9],[2-9][0-9]}.*; do
         if [ -d "$version" ]; then return 0; fi
     done
     return 1

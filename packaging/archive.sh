@@ -34,7 +34,7 @@ done
 if $native && [[ -z $rids || $rids == " "*" "* ]]; then fail "--native needs one RID, that of this machine, such as linux-x64."; fi
 rids=${rids:-linux-x64 linux-arm64 linux-musl-x64 win-x64 osx-arm64}
 
-command -v dotnet >/dev/null || fail "The .NET 10 SDK is needed: https://dotnet.microsoft.com/download"
+command -v dotnet >/dev/null || fail "The .NET 11 SDK is needed: https://dotnet.microsoft.com/download"
 if [[ $rids == *win-* ]]; then command -v zip >/dev/null || fail "The archive for Windows needs the program zip."; fi
 
 # runtime_packs RID NUGET_PACKAGES: such as microsoft.netcore.app.runtime.linux-x64/10.0.12.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs Barnabas into a directory that is laid out as Apache Kafka's: bin/, config/ and libs/. What is there runs without this checkout and without
-# the SDK, on the .NET 10 runtime. A configuration that is there already stays.
+# the SDK, on the .NET 11 runtime. A configuration that is there already stays.
 # Usage: packaging/install.sh DIRECTORY    for example: sudo packaging/install.sh /opt/barnabas
 set -euo pipefail
 

@@ -15,7 +15,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' packaging/release.sh; }
 fail() { echo "$*" >&2; exit 1; }
 
-registry=localhost:5000 base=mcr.microsoft.com/dotnet/runtime-deps:10.0
+registry=localhost:5000 base=mcr.microsoft.com/dotnet/runtime-deps:11.0
 while [ $# -gt 0 ]; do
     case $1 in
         --base) base=${2:?needs an image after --base}; shift ;;

@@ -33,7 +33,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: tests/move-a-record.sh --start ${{ matrix.barnabas }}
         shell: bash
 
@@ -59,7 +59,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: ${{ matrix.test }}
 
   # A release builds its image with buildah, which the storm tests.

@@ -40,7 +40,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - if: runner.os == 'Windows'
         run: choco install zip --yes
       - run: packaging/archive.sh --native ${{ matrix.rid }}
@@ -80,7 +80,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -113,7 +113,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: dotnet run --project tools/Barnabas.Site
       - uses: actions/upload-pages-artifact@v5
         with:
@@ -152,7 +152,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: actions/download-artifact@v8
         with:
           name: release

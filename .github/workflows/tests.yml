@@ -87,7 +87,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v6
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: actions/cache@v6
         id: kafka
         if: env.TIER != 'quick'

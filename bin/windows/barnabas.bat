@@ -24,7 +24,7 @@ set "stamp="
 if exist "%built%.commit" set /p stamp=<"%built%.commit"
 if exist "%built%\barnabas.exe" if "%stamp%"=="%commit%" exit /b 0
 call dotnet --version >nul 2>nul
-if errorlevel 1 echo The .NET SDK 10 or later is needed to build the broker: https://dotnet.microsoft.com/download 1>&2 & exit /b 1
+if errorlevel 1 echo The .NET SDK 11 or later is needed to build the broker: https://dotnet.microsoft.com/download 1>&2 & exit /b 1
 echo Building the broker and the tools (only when the sources changed)... 1>&2
 call :publish true
 if not errorlevel 1 goto published

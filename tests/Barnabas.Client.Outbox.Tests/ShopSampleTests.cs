@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Outbox.Tests.Scenarios;
 using Barnabas.Client.Records;

@@ -38,7 +38,7 @@ public sealed class AspireTests(PackedPackages packages)
         Assert.True(File.Exists(Path.Combine(made, "..", "AppHost", "kept data", "meta.properties")));
 
         // Windows needs its own build of this library, in the place that the broker's dependency file names.
-        Assert.NotEmpty(Directory.GetFiles(Path.Combine(made, "barnabas-broker/runtimes/win/lib/net10.0"), "System.ServiceProcess.ServiceController.dll"));
+        Assert.NotEmpty(Directory.GetFiles(Path.Combine(made, "barnabas-broker/runtimes/win/lib/net11.0"), "System.ServiceProcess.ServiceController.dll"));
     }
 
     [Fact]

@@ -14,8 +14,8 @@ public sealed class PackageTests(PackedPackages packages)
     public async Task Package_has_a_readme_a_license_documentation_and_symbols(string name)
     {
         using ZipArchive package = await ZipFile.OpenReadAsync(packages.PathOf(name, "nupkg"), TestContext.Current.CancellationToken);
-        Assert.Contains(package.Entries, entry => entry.FullName == $"lib/net10.0/{name}.dll");
-        Assert.Contains(package.Entries, entry => entry.FullName == $"lib/net10.0/{name}.xml");
+        Assert.Contains(package.Entries, entry => entry.FullName == $"lib/net11.0/{name}.dll");
+        Assert.Contains(package.Entries, entry => entry.FullName == $"lib/net11.0/{name}.xml");
         using (var readme = new StreamReader(package.GetEntry("README.md")!.Open()))
         {
             string text = await readme.ReadToEndAsync(TestContext.Current.CancellationToken);
@@ -30,7 +30,7 @@ public sealed class PackageTests(PackedPackages packages)
         Assert.NotEqual("Package Description", Value("description"));
 
         using ZipArchive symbols = await ZipFile.OpenReadAsync(packages.PathOf(name, "snupkg"), TestContext.Current.CancellationToken);
-        Assert.Contains(symbols.Entries, entry => entry.FullName == $"lib/net10.0/{name}.pdb");
+        Assert.Contains(symbols.Entries, entry => entry.FullName == $"lib/net11.0/{name}.pdb");
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class PackageTests(PackedPackages packages)
     {
         using ZipArchive package = ZipFile.OpenRead(packages.PathOf(name, "nupkg"));
         using var bytes = new MemoryStream();
-        using (Stream assembly = package.GetEntry($"lib/net10.0/{name}.dll")!.Open())
+        using (Stream assembly = package.GetEntry($"lib/net11.0/{name}.dll")!.Open())
         {
             assembly.CopyTo(bytes);
         }
@@ -77,14 +77,14 @@ public sealed class PackageTests(PackedPackages packages)
     {
         using ZipArchive package = ZipFile.OpenRead(packages.PathOf(name, "nupkg"));
         var buildFiles = package.Entries.Select(static entry => entry.FullName).Where(static path => path.StartsWith("build", StringComparison.Ordinal));
-        Assert.All(buildFiles, static path => Assert.Equal("net10.0", path.Split('/')[1]));
+        Assert.All(buildFiles, static path => Assert.Equal("net11.0", path.Split('/')[1]));
     }
 
     [Fact]
     public async Task Project_for_an_earlier_framework_is_told_which_one_it_needs()
     {
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => packages.MakeAsync("OldFramework", "build"));
-        Assert.Matches("NU1202: Package Barnabas.Client .* supports: net10.0", failure.Message);
+        Assert.Matches("NU1202: Package Barnabas.Client .* supports: net11.0", failure.Message);
     }
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class VersionTests : IDisposable
         await DotNet.RunAsync(_root, "pack", "other/Library", "--output", "feed");
 
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(_root, "feed", "Library.0.4.20270102.509.nupkg"), Path.Combine(_root, "package"));
-        Assert.Equal("0.4.20270102.509", FileVersionInfo.GetVersionInfo(Path.Combine(_root, "package", "lib", "net10.0", "Library.dll")).ProductVersion);
+        Assert.Equal("0.4.20270102.509", FileVersionInfo.GetVersionInfo(Path.Combine(_root, "package", "lib", "net11.0", "Library.dll")).ProductVersion);
     }
 
     [Fact]

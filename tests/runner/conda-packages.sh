@@ -1,13 +1,13 @@
 # Part of test.sh: the programs that come from conda-forge, as "program:package=version". Each gets a directory in artifacts/conda.
 
-conda_packages=(helm:kubernetes-helm=4 weed:seaweedfs=4.18 node:nodejs=22)
+conda_packages=(helm:kubernetes-helm=4 weed:seaweedfs=4.18 node:nodejs=26)
 # Debian has etcd too, but its package would start a server.
 if [ $tier = storm ]; then conda_packages+=(kube-apiserver:kubernetes-server=1.34 etcd:etcd=3); fi
 
 is_on_path() {
     case $1 in
-        # The Node.js 18 of Debian 12 is too old for oidc-provider and Azurite.
-        node) node --eval 'URL.parse("a:b")' && command -v npm ;;
+        # An older Node.js on the path, such as Debian's, does not count.
+        node) node --eval 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' && command -v npm ;;
         *) command -v "$1" ;;
     esac >/dev/null 2>&1
 }

@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 export flavour=$1 cache=artifacts/precompiled/$1 built=artifacts/bin/Barnabas.Cli/$1 crossgen framework
 crossgen=$(dotnet msbuild tests/runner/Crossgen.csproj -restore -target:Locate -getProperty:Crossgen)
-framework=$(dotnet --list-runtimes | sed -nE 's/^Microsoft\.NETCore\.App (10\.[^ ]+) \[(.*)\]$/\2\/\1/p' | tail -n 1)
+framework=$(dotnet --list-runtimes | sed -nE 's/^Microsoft\.NETCore\.App (11\.[^ ]+) \[(.*)\]$/\2\/\1/p' | tail -n 1)
 mkdir -p "$cache"/{plain,compiled}
 
 precompile() {

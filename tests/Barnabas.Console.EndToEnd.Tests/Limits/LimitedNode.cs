@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Barnabas.WebConsole.Tests.Fixtures;
 using Microsoft.Playwright;

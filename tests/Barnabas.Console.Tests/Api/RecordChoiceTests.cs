@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Barnabas.WebConsole.Tests.Fixtures;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Barnabas.Memory;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Tests.Fixtures;

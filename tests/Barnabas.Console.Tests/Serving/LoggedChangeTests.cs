@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Barnabas.Testing;
 using Barnabas.WebConsole.Tests.Fixtures;
 

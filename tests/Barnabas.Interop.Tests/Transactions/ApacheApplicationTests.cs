@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Net.Http.Json;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Administration.Transactions;
