@@ -47,7 +47,7 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
         _producer = _producer with { KeySerializer = null, ValueSerializer = null, Acks = Acks.All, EnableIdempotence = true };
 
         // The relay flushes after its last row. With a linger time that is set, its first row does not leave in a request of its own.
-        _producer = _producer with { LingerMs = _producer.LingerMs };
+        _producer = _producer with { LingerMs = _producer.EffectiveLingerMs };
         if (_producer.TransactionalId is { } shared && database.Tenant is { } tenant)
         {
             // The relays of two databases would fence each other.

@@ -26,7 +26,7 @@ internal sealed class RelayTerm(
     private readonly PartitionWatch _watch = new(producerOptions.Time);
     private readonly OrderedReader _reader = new();
     private readonly TimeProvider _time = producerOptions.Time;
-    private readonly TimeSpan _deliveryTimeout = TimeSpan.FromMilliseconds(producerOptions.DeliveryTimeoutMs);
+    private readonly TimeSpan _deliveryTimeout = TimeSpan.FromMilliseconds(producerOptions.EffectiveDeliveryTimeoutMs);
 
     /// <summary>The topics that are missing or forbidden, each with a task that completes when it is worth trying again.</summary>
     private readonly Dictionary<string, (string Reason, Task<bool> Retry)> _suspended = [];

@@ -9,12 +9,12 @@ internal static class ProducerOptionRules
     /// <exception cref="ClientConfigurationException">Two values contradict each other.</exception>
     public static void Check(ProducerOptions options)
     {
-        if (options.DeliveryTimeoutMs < options.LingerMs + options.RequestTimeoutMs)
+        if (options.EffectiveDeliveryTimeoutMs < options.EffectiveLingerMs + options.RequestTimeoutMs)
         {
-            throw Refuse("delivery.timeout.ms", options.DeliveryTimeoutMs, $"at least linger.ms and request.timeout.ms together, which are {options.LingerMs + options.RequestTimeoutMs}");
+            throw Refuse("delivery.timeout.ms", options.EffectiveDeliveryTimeoutMs, $"at least linger.ms and request.timeout.ms together, which are {options.EffectiveLingerMs + options.RequestTimeoutMs}");
         }
 
-        if (options.TransactionalId is not null && !options.EnableIdempotence)
+        if (options.TransactionalId is not null && !options.IsIdempotent)
         {
             throw Refuse("enable.idempotence", "false", "true, since transactional.id is set");
         }

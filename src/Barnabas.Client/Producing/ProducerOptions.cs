@@ -18,11 +18,6 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary>A broker recognises a duplicate only among the last five batches of a producer in a partition.</summary>
     internal const int MaxInFlightWithIdempotence = 5;
 
-    private readonly int? _batchSize;
-    private readonly long? _lingerMs;
-    private readonly int? _deliveryTimeoutMs;
-    private readonly bool? _enableIdempotence;
-
     /// <summary><c>key.serializer</c>; null for the built-in one for the key's type.</summary>
     public ISerializer? KeySerializer { get; init; }
 
@@ -42,11 +37,7 @@ public sealed record ProducerOptions : ClientOptions
     /// Idempotence needs <c>acks=all</c>, at least one retry, and at most five requests in flight per connection. So
     /// <c>acks=1</c> turns idempotence off, and is an error if idempotence was asked for.
     /// </remarks>
-    public bool EnableIdempotence
-    {
-        get => _enableIdempotence ?? WrittenBackDefaults.OnRead(this, AllowsIdempotence);
-        init => _enableIdempotence = WrittenBackDefaults.UnlessWrittenBack(this, value, AllowsIdempotence);
-    }
+    public bool? EnableIdempotence { get; init; }
 
     /// <summary>
     /// <c>batch.size</c>: the size in bytes up to which records of one partition are sent together. 0 sends each record on its own. Unless it is set, batches
@@ -56,11 +47,7 @@ public sealed record ProducerOptions : ClientOptions
     /// If the option is not set, batches grow from 16 KiB to 896 KiB. A batch that the broker finds too large is split
     /// and sent again.
     /// </remarks>
-    public int BatchSize
-    {
-        get => _batchSize ?? WrittenBackDefaults.OnRead(this, DefaultBatchSize);
-        init => _batchSize = WrittenBackDefaults.UnlessWrittenBack(this, value, DefaultBatchSize);
-    }
+    public int? BatchSize { get; init; }
 
     /// <summary>
     /// <c>linger.ms</c>: how long a batch that is not full waits for more records. Unless it is set, a record of <c>SendAsync</c> does not wait while its broker
@@ -71,11 +58,7 @@ public sealed record ProducerOptions : ClientOptions
     /// stream, of 200 records a second or more. That is decided for the whole producer, so a loop of awaited sends that
     /// shares a producer with a much denser stream waits too.
     /// </remarks>
-    public long LingerMs
-    {
-        get => _lingerMs ?? WrittenBackDefaults.OnRead(this, DefaultLingerMs);
-        init => _lingerMs = WrittenBackDefaults.UnlessWrittenBack(this, value, DefaultLingerMs);
-    }
+    public long? LingerMs { get; init; }
 
     /// <summary><c>buffer.memory</c>: how many bytes batches may take in memory until they are acknowledged.</summary>
     /// <remarks>All topics share this memory.</remarks>
@@ -100,11 +83,7 @@ public sealed record ProducerOptions : ClientOptions
     /// The time includes batching and retries. If you set the option, the time also includes the wait for metadata and
     /// buffer memory.
     /// </remarks>
-    public int DeliveryTimeoutMs
-    {
-        get => _deliveryTimeoutMs ?? WrittenBackDefaults.OnRead(this, FittingDeliveryTimeoutMs);
-        init => _deliveryTimeoutMs = WrittenBackDefaults.UnlessWrittenBack(this, value, FittingDeliveryTimeoutMs);
-    }
+    public int? DeliveryTimeoutMs { get; init; }
 
     /// <summary><c>compression.type</c>: how batches are compressed.</summary>
     public CompressionCodec CompressionType { get; init; } = CompressionCodec.None;
@@ -153,17 +132,17 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary><c>transaction.timeout.ms</c>: the brokers abort a transaction that takes longer.</summary>
     public int TransactionTimeoutMs { get; init; } = 60_000;
 
-    internal bool IsBatchSizeSet => _batchSize is not null;
+    internal bool IsBatchSizeSet => BatchSize is not null;
 
-    internal bool IsLingerSet => _lingerMs is not null;
+    internal bool IsLingerSet => LingerMs is not null;
 
-    internal bool IsIdempotenceAsked => _enableIdempotence == true;
+    internal bool IsIdempotenceAsked => EnableIdempotence == true;
 
     /// <summary>
     /// A delivery timeout that the application has set includes the wait for metadata and memory. The default does not, so that it cannot cut short a
     /// long <c>max.block.ms</c>.
     /// </summary>
-    internal bool IsDeliveryTimeoutSet => _deliveryTimeoutMs is not null;
+    internal bool IsDeliveryTimeoutSet => DeliveryTimeoutMs is not null;
 
     internal int? CompressionLevel => CompressionType switch
     {
@@ -173,10 +152,15 @@ public sealed record ProducerOptions : ClientOptions
         _ => null,
     };
 
-    private bool AllowsIdempotence => Acks == Acks.All && Retries > 0 && MaxInFlightRequestsPerConnection <= MaxInFlightWithIdempotence;
+    internal bool IsIdempotent =>
+        EnableIdempotence ?? (Acks == Acks.All && Retries > 0 && MaxInFlightRequestsPerConnection <= MaxInFlightWithIdempotence);
 
-    private int FittingDeliveryTimeoutMs =>
-        (int)Math.Clamp((_lingerMs ?? DefaultLingerMs) + RequestTimeoutMs, DefaultDeliveryTimeoutMs, int.MaxValue);
+    internal int EffectiveBatchSize => BatchSize ?? DefaultBatchSize;
+
+    internal long EffectiveLingerMs => LingerMs ?? DefaultLingerMs;
+
+    internal int EffectiveDeliveryTimeoutMs =>
+        DeliveryTimeoutMs ?? (int)Math.Clamp(EffectiveLingerMs + RequestTimeoutMs, DefaultDeliveryTimeoutMs, int.MaxValue);
 
     /// <summary>
     /// Creates options from Kafka's properties, by their dotted names. Keys that are unknown or have no effect are logged as a warning.

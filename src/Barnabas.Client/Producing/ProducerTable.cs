@@ -30,17 +30,17 @@ internal static class ProducerTable
         new("key.serializer", static options => NameOf(options.KeySerializer), static (options, name) => options with { KeySerializer = SerializerOf("key.serializer", name) }),
         new("value.serializer", static options => NameOf(options.ValueSerializer), static (options, name) => options with { ValueSerializer = SerializerOf("value.serializer", name) }),
         Bind<ProducerOptions>.Name("acks", AcksNames, static options => options.Acks, static (options, value) => options with { Acks = value }),
-        Bind<ProducerOptions>.Flag("enable.idempotence", static options => options.EnableIdempotence, static (options, value) => options with { EnableIdempotence = value }),
-        Bind<ProducerOptions>.Int("batch.size", static options => options.BatchSize, static (options, value) => options with { BatchSize = value })
+        Bind<ProducerOptions>.Flag("enable.idempotence", static options => options.IsIdempotent, static (options, value) => options with { EnableIdempotence = value }),
+        Bind<ProducerOptions>.Int("batch.size", static options => options.EffectiveBatchSize, static (options, value) => options with { BatchSize = value })
             with { IsExplicit = static options => options.IsBatchSizeSet },
-        Bind<ProducerOptions>.Long("linger.ms", static options => options.LingerMs, static (options, value) => options with { LingerMs = value })
+        Bind<ProducerOptions>.Long("linger.ms", static options => options.EffectiveLingerMs, static (options, value) => options with { LingerMs = value })
             with { IsExplicit = static options => options.IsLingerSet },
         Bind<ProducerOptions>.Long("buffer.memory", static options => options.BufferMemory, static (options, value) => options with { BufferMemory = value }),
         Bind<ProducerOptions>.Long("max.block.ms", static options => options.MaxBlockMs, static (options, value) => options with { MaxBlockMs = value }),
         Bind<ProducerOptions>.Int("max.request.size", static options => options.MaxRequestSize, static (options, value) => options with { MaxRequestSize = value }),
         Bind<ProducerOptions>.Int("max.in.flight.requests.per.connection", static options => options.MaxInFlightRequestsPerConnection, static (options, value) => options with { MaxInFlightRequestsPerConnection = value }),
         Bind<ProducerOptions>.Int("retries", static options => options.Retries, static (options, value) => options with { Retries = value }),
-        Bind<ProducerOptions>.Int("delivery.timeout.ms", static options => options.DeliveryTimeoutMs, static (options, value) => options with { DeliveryTimeoutMs = value }),
+        Bind<ProducerOptions>.Int("delivery.timeout.ms", static options => options.EffectiveDeliveryTimeoutMs, static (options, value) => options with { DeliveryTimeoutMs = value }),
         Bind<ProducerOptions>.Name("compression.type", Codecs, static options => options.CompressionType, static (options, value) => options with { CompressionType = value }),
         Bind<ProducerOptions>.Int("compression.gzip.level", static options => options.CompressionGzipLevel, static (options, value) => options with { CompressionGzipLevel = value }),
         Bind<ProducerOptions>.Int("compression.lz4.level", static options => options.CompressionLz4Level, static (options, value) => options with { CompressionLz4Level = value }),

@@ -22,8 +22,8 @@ internal sealed class SendDeadline : IDisposable
     /// <summary><paramref name="hasRecord"/> is false if the caller only waits for metadata.</summary>
     public SendDeadline(ProducerOptions options, bool hasRecord, CancellationToken caller, CancellationToken closing, CancellationToken aborted = default)
     {
-        (_limitKey, _limitMs) = hasRecord && options.IsDeliveryTimeoutSet && options.DeliveryTimeoutMs < options.MaxBlockMs
-            ? ("delivery.timeout.ms", options.DeliveryTimeoutMs)
+        (_limitKey, _limitMs) = hasRecord && options.IsDeliveryTimeoutSet && options.EffectiveDeliveryTimeoutMs < options.MaxBlockMs
+            ? ("delivery.timeout.ms", options.EffectiveDeliveryTimeoutMs)
             : ("max.block.ms", options.MaxBlockMs);
         (_caller, _closing, _aborted) = (caller, closing, aborted);
         _over = new(TimeSpan.FromMilliseconds(Math.Min(_limitMs, int.MaxValue)), options.Time);

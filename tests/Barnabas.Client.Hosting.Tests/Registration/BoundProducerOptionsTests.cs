@@ -11,8 +11,8 @@ public sealed class BoundProducerOptionsTests
     {
         ProducerOptions bound = Section(("BootstrapServers", "a:1"), ("Retries", "0"), ("RequestTimeoutMs", "200000")).Get<ProducerOptions>()!;
 
-        Assert.False(bound.IsLingerSet || bound.IsBatchSizeSet || bound.IsDeliveryTimeoutSet || bound.EnableIdempotence);
-        Assert.Equal(200_005, bound.DeliveryTimeoutMs);
+        Assert.False(bound.IsLingerSet || bound.IsBatchSizeSet || bound.IsDeliveryTimeoutSet || bound.IsIdempotent);
+        Assert.Equal(200_005, bound.EffectiveDeliveryTimeoutMs);
     }
 
     [Fact]
@@ -33,14 +33,6 @@ public sealed class BoundProducerOptionsTests
         Section(("BootstrapServers", "a:1")).Bind(options);
 
         Assert.True(options is { IsLingerSet: true, IsBatchSizeSet: false });
-    }
-
-    [Fact]
-    public void Default_that_is_copied_in_code_is_set()
-    {
-        var options = new ProducerOptions();
-
-        Assert.True((options with { LingerMs = options.LingerMs }).IsLingerSet);
     }
 
     private static IConfiguration Section(params (string Key, string? Value)[] pairs) =>

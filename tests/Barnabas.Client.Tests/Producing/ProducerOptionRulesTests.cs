@@ -30,17 +30,17 @@ public sealed class ProducerOptionRulesTests
     [Fact]
     public void Idempotence_is_on_unless_other_options_rule_it_out()
     {
-        Assert.True(Standard.EnableIdempotence);
-        Assert.False((Standard with { Acks = Acks.Leader }).EnableIdempotence);
-        Assert.False((Standard with { Retries = 0 }).EnableIdempotence);
-        Assert.False((Standard with { EnableIdempotence = false }).EnableIdempotence);
+        Assert.True(Standard.IsIdempotent);
+        Assert.False((Standard with { Acks = Acks.Leader }).IsIdempotent);
+        Assert.False((Standard with { Retries = 0 }).IsIdempotent);
+        Assert.False((Standard with { EnableIdempotence = false }).IsIdempotent);
     }
 
     [Fact]
     public void Delivery_timeout_that_is_not_set_grows_with_the_times_that_it_contains()
     {
-        Assert.Equal(120_000, Standard.DeliveryTimeoutMs);
-        Assert.Equal(200_005, (Standard with { RequestTimeoutMs = 200_000 }).DeliveryTimeoutMs);
+        Assert.Equal(120_000, Standard.EffectiveDeliveryTimeoutMs);
+        Assert.Equal(200_005, (Standard with { RequestTimeoutMs = 200_000 }).EffectiveDeliveryTimeoutMs);
     }
 
     [Fact]

@@ -50,7 +50,7 @@ internal sealed class RecordAccumulator
         Memory = new(options.BufferMemory);
 
         // A test's clock may stand still, and a lingering record would then never leave.
-        _linger = options.Time == TimeProvider.System ? new AdaptiveLinger(options.LingerMs, nowMs) : null;
+        _linger = options.Time == TimeProvider.System ? new AdaptiveLinger(options.EffectiveLingerMs, nowMs) : null;
     }
 
     public BufferMemory Memory { get; }
@@ -206,7 +206,7 @@ internal sealed class RecordAccumulator
     {
         lock (_gate)
         {
-            return new(name, this, new(_options.BatchSize), new Random(_random.Next()), _nowMs());
+            return new(name, this, new(_options.EffectiveBatchSize), new Random(_random.Next()), _nowMs());
         }
     }
 }

@@ -11,16 +11,16 @@ internal sealed record SenderSettings
     public SenderSettings(ProducerOptions options)
     {
         Acks = options.Acks;
-        IsIdempotent = options.EnableIdempotence;
+        IsIdempotent = options.IsIdempotent;
         MaxInFlight = options.MaxInFlightRequestsPerConnection;
         MaxRequestSize = options.MaxRequestSize;
-        LingerMs = options.LingerMs;
+        LingerMs = options.EffectiveLingerMs;
         EarlyMs = options.IsLingerSet ? 0 : TakeAlongMs;
         // Without acknowledgements, the producer would not learn that a topic has refused a larger batch.
         MaxGrownBytes = options.IsBatchSizeSet || options.Acks == Acks.None
             ? 0
             : (int)Math.Min(BatchGrowth.MaxBytes, options.BufferMemory / BatchGrowth.BatchesInBuffer);
-        DeliveryTimeoutMs = options.DeliveryTimeoutMs;
+        DeliveryTimeoutMs = options.EffectiveDeliveryTimeoutMs;
         Retries = options.Retries;
         Codec = options.CompressionType;
         CompressionLevel = options.CompressionLevel;

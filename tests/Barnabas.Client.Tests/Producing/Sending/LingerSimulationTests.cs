@@ -139,10 +139,10 @@ public sealed class LingerSimulationTests
     {
         var simulation = new TrafficSimulation(Adaptive, partitions: 1) { ThrottleMs = 100 };
 
-        Assert.InRange(LargestBatchBytes(records: 3000, ms: 1000), 10_000, Adaptive.BatchSize);
+        Assert.InRange(LargestBatchBytes(records: 3000, ms: 1000), 10_000, Adaptive.EffectiveBatchSize);
         simulation.ThrottleMs = 0;
-        Assert.InRange(LargestBatchBytes(records: 0, ms: 1000), 10_000, Adaptive.BatchSize);
-        Assert.InRange(LargestBatchBytes(records: 3000, ms: 1000), 10 * Adaptive.BatchSize, int.MaxValue);
+        Assert.InRange(LargestBatchBytes(records: 0, ms: 1000), 10_000, Adaptive.EffectiveBatchSize);
+        Assert.InRange(LargestBatchBytes(records: 3000, ms: 1000), 10 * Adaptive.EffectiveBatchSize, int.MaxValue);
 
         int LargestBatchBytes(int records, int ms)
         {
