@@ -157,9 +157,6 @@ public record ConsumerOptions : ClientOptions
     /// <summary>Narrows a subscription by pattern, for a hosted consumer with dead letters.</summary>
     internal Func<string, bool>? TopicFilter { get; init; }
 
-    /// <summary>Topics that always start at their oldest record. Earlier releases of the hosting package set this, and accept any later client.</summary>
-    internal IReadOnlyCollection<string> EarliestTopics { get; init; } = [];
-
     /// <summary>Receives the bytes of each record that a poll has deserialized, so that a hosted consumer can read it again.</summary>
     internal Action<ConsumerRecord<byte[]?, byte[]?>>? OnRead { get; init; }
 
@@ -167,7 +164,7 @@ public record ConsumerOptions : ClientOptions
     internal Fetching.FetchedRecords.BatchOpener? OpenBatch { get; init; }
 
     internal AutoOffsetReset ResetOf(TopicPartition partition, ResetCause cause) =>
-        EarliestTopics.Contains(partition.Topic) ? AutoOffsetReset.Earliest : ResetPolicy?.PlaceOf(partition, cause) ?? AutoOffsetReset;
+        ResetPolicy?.PlaceOf(partition, cause) ?? AutoOffsetReset;
 
     /// <summary>
     /// Creates options from Kafka's properties, by their dotted names. Logs a warning that names the keys that are unknown or have no effect here.

@@ -15,19 +15,9 @@ internal sealed class RecordDeserializer<TKey, TValue>
 
     /// <exception cref="ClientConfigurationException">A deserializer is missing, or is for another type.</exception>
     public RecordDeserializer(IDeserializer? keys, IDeserializer? values, SchemaRegistryOptions registry, ClientOptions client)
-        : this(
-            IWarningDeserializer.Bind(keys, client.Logging, client.Time),
-            IWarningDeserializer.Bind(values, client.Logging, client.Time),
-            registry,
-            client.Time)
     {
-    }
-
-    /// <summary>Released packages call this constructor.</summary>
-    public RecordDeserializer(IDeserializer? keys, IDeserializer? values, SchemaRegistryOptions registry, TimeProvider time)
-    {
-        _configuredKeys = IRegistryUser.Bind(keys, registry, time);
-        _configuredValues = IRegistryUser.Bind(values, registry, time);
+        _configuredKeys = IRegistryUser.Bind(IWarningDeserializer.Bind(keys, client.Logging, client.Time), registry, client.Time);
+        _configuredValues = IRegistryUser.Bind(IWarningDeserializer.Bind(values, client.Logging, client.Time), registry, client.Time);
         _keys = BuiltInSerialization.Resolve<TKey>("key.deserializer", _configuredKeys);
         _values = BuiltInSerialization.Resolve<TValue>("value.deserializer", _configuredValues);
     }

@@ -160,13 +160,6 @@ public sealed class Controller
         return ControllerResults.Of(records, true);
     }
 
-    public ControllerResult<CreateTopicsResponse> CreateTopics(CreateTopicsRequest request) => CreateTopics(request, admit: null);
-
-    /// <summary>The request's version matters, because older versions know fewer error codes.</summary>
-    public ControllerResult<DeleteTopicsResponse> DeleteTopics(DeleteTopicsRequest request, short version) => DeleteTopics(request, version, admit: null);
-
-    public ControllerResult<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request) => CreatePartitions(request, admit: null);
-
     public ControllerResult<AlterPartitionResponse> AlterPartition(AlterPartitionRequest request) => _isrs.Alter(Image, request);
 
     public ControllerResult<ElectLeadersResponse> ElectLeaders(ElectLeadersRequest request) => _elections.Elect(Image, request);
@@ -226,15 +219,16 @@ public sealed class Controller
     public ControllerResult<AllocateProducerIdsResponse> AllocateProducerIds(AllocateProducerIdsRequest request) =>
         ProducerIdControl.Allocate(Image, request);
 
-    internal ControllerResult<CreateTopicsResponse> CreateTopics(CreateTopicsRequest request, PartitionAdmission? admit) =>
+    internal ControllerResult<CreateTopicsResponse> CreateTopics(CreateTopicsRequest request, PartitionAdmission? admit = null) =>
         TopicSuccession.Handles(Image, request)
             ? _succession.Create(Image, request, request.ValidateOnly ? null : admit)
             : _topics.Create(Image, request, request.ValidateOnly ? null : admit);
 
-    internal ControllerResult<DeleteTopicsResponse> DeleteTopics(DeleteTopicsRequest request, short version, PartitionAdmission? admit) =>
+    /// <summary>The request's version matters, because older versions know fewer error codes.</summary>
+    internal ControllerResult<DeleteTopicsResponse> DeleteTopics(DeleteTopicsRequest request, short version, PartitionAdmission? admit = null) =>
         TopicConditions.Intercept(Image, request) ?? _deletion.Delete(Image, request, version, admit);
 
-    internal ControllerResult<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request, PartitionAdmission? admit) =>
+    internal ControllerResult<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request, PartitionAdmission? admit = null) =>
         _partitions.Create(Image, request, request.ValidateOnly ? null : admit);
 
     internal ControllerResult<UnregisterControllerResponse> UnregisterController(UnregisterControllerRequest request) =>

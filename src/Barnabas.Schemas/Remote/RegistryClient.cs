@@ -103,13 +103,6 @@ internal sealed class RegistryClient(RegistryCall call, int maxCachedSchemas = 1
         }
     }
 
-    /// <summary>Released packages call this method.</summary>
-    public async Task<(int Id, Guid? Guid)> FindIdsAsync(string subject, SchemaSource schema, bool register, bool normalize, CancellationToken cancellation)
-    {
-        var found = await FindAsync(subject, schema, register, normalize, cancellation).ConfigureAwait(false);
-        return (found.Id, found.Guid);
-    }
-
     /// <summary>Fetches what a schema refers to. A reference that names no context is in that of <paramref name="subject"/>.</summary>
     public async Task<RemoteSchema> ResolveAsync(SchemaSource schema, string? subject, CancellationToken cancellation)
     {

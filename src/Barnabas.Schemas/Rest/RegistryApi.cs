@@ -12,7 +12,7 @@ namespace Barnabas.Schemas.Rest;
 /// </summary>
 /// <param name="clusterId">The Kafka cluster's id.</param>
 /// <param name="memory">Null for a registry without a budget.</param>
-internal sealed class RegistryApi(string clusterId, RegistryMemory? memory)
+internal sealed class RegistryApi(string clusterId, RegistryMemory? memory = null)
 {
     public const int MaxBodyBytes = 4 << 20;
 
@@ -26,12 +26,6 @@ internal sealed class RegistryApi(string clusterId, RegistryMemory? memory)
     private const string ApiVersion = "8.0.0";
 
     private readonly SchemaCache _cache = memory?.Cache ?? new SchemaCache();
-
-    /// <summary>Brokers of earlier releases call this, when only the client's packages are updated.</summary>
-    public RegistryApi(string clusterId)
-        : this(clusterId, memory: null)
-    {
-    }
 
     private delegate RegistryDecision Handler(Exchange call);
 
