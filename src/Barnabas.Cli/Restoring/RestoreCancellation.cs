@@ -8,9 +8,6 @@ namespace Barnabas.Cli.Restoring;
 /// </summary>
 internal sealed class RestoreCancellation(RestoreSite site, Confirmation confirmation)
 {
-    /// <summary>The restore may still be running. If it or the controller is of 0.8.0, it checks its mark only just before it acts.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
-
     private string Name => site.Name;
 
     public async Task RunAsync()
@@ -34,9 +31,7 @@ internal sealed class RestoreCancellation(RestoreSite site, Confirmation confirm
 
         await confirmation.RequireAsync(site.Run, $"cancels the restore, and {effect}").ConfigureAwait(false);
         var hold = new TopicHold(site, present, mark);
-        await hold.TakeAsync().ConfigureAwait(false);
-        await site.PauseAsync(Grace).ConfigureAwait(false);
-        long[] ends = await hold.EndsAsync().ConfigureAwait(false);
+        long[] ends = await hold.TakeAsync().ConfigureAwait(false);
         if (saved is null)
         {
             await hold.ReleaseAsync().ConfigureAwait(false);

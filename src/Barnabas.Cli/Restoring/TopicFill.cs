@@ -94,7 +94,7 @@ internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain c
             await CopyAsync(appender).ConfigureAwait(false);
             site.Run.Context.Error.WriteLine($"Setting the groups' offsets in {site.Name}.");
 
-            // Neither step may follow another run's release, and a controller of 0.8.0 ignores the condition.
+            // Neither step may follow another run's release.
             await appender.CatchUpAsync().ConfigureAwait(false);
             await new GroupRestore(site.Run, site.Admin, site.Name, id).RunAsync(groups).ConfigureAwait(false);
             await appender.CatchUpAsync().ConfigureAwait(false);

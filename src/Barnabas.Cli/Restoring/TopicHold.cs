@@ -35,7 +35,7 @@ internal sealed class TopicHold(RestoreSite site, TopicState topic, RestoreMark 
     /// <summary>Returns the ends of the partitions, once their leaders refuse producers and have committed all records.</summary>
     public async Task<long[]> TakeAsync()
     {
-        // The question may have waited for a long time, and a controller of 0.8.0 ignores the condition.
+        // The question may have waited for a long time. If the topic has changed, there is no mark to give up.
         await RequireUnchangedAsync().ConfigureAwait(false);
         _hasMarked = true;
         await site.Present.AlterAsync([ConfigAlteration.Set(MirrorSetting.Key, $"{Mark}")], CancellationToken.None, AsSeen).ConfigureAwait(false);

@@ -15,9 +15,6 @@ namespace Barnabas.Cli.Restoring;
 /// </summary>
 internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirmation confirmation)
 {
-    /// <summary>A client can take a free name, also between the two steps that a controller of 0.8.0 needs.</summary>
-    private const int MaxReplacements = 10;
-
     /// <summary>Beyond the next check of retention, so that the operator can read the output.</summary>
     private const long MarginMs = 5 * 60_000;
 
@@ -61,23 +58,22 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
             await confirmation.RequireAsync(site.Run, $"creates {Name} again with its saved records").ConfigureAwait(false);
         }
 
-        for (int attempt = 0; attempt < MaxReplacements; attempt++)
+        Guid? id = present is null
+            ? await new TopicFill(site, mark.ForFilling, chain).CreateAsync(brokers, replaced: null).ConfigureAwait(false)
+            : null;
+        if (id is null)
         {
-            (Guid? id, chain, groups) = present is null
-                ? (await new TopicFill(site, mark.ForFilling, chain).CreateAsync(brokers, replaced: null).ConfigureAwait(false), chain, groups)
-                : await ReplaceAsync(chain, groups, present, asks: attempt == 0).ConfigureAwait(false);
-            if (id is not null)
+            bool asks = present is not null;
+            if (present is null)
             {
-                await FillAsync(new TopicFill(site, mark.ForFilling, chain), id.Value, chain, groups, chain.Ranges).ConfigureAwait(false);
-                return;
+                present = mayReplace ? await NewcomerAsync(chain).ConfigureAwait(false) : throw Occupied(Name);
+                site.Run.Context.Error.WriteLine($"A client has created {Name} again. Its records will follow the others.");
             }
 
-            present = mayReplace ? await NewcomerAsync(chain).ConfigureAwait(false) : throw Occupied(Name);
-            site.Run.Context.Error.WriteLine($"A client has created {Name} again. Its records will follow the others.");
+            (id, chain, groups) = await ReplaceAsync(chain, groups, present, asks).ConfigureAwait(false);
         }
 
-        throw new ToolException(
-            $"Clients keep creating {Name}. The backup has all other records. Stop the clients, and run barnabas undo {Name}.");
+        await FillAsync(new TopicFill(site, mark.ForFilling, chain), id.Value, chain, groups, chain.Ranges).ConfigureAwait(false);
     }
 
     private async Task CheckAsync(TopicChain chain)
@@ -95,7 +91,7 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
         }
     }
 
-    private async Task<(Guid?, TopicChain, TopicGroups)> ReplaceAsync(TopicChain chain, TopicGroups groups, TopicState present, bool asks)
+    private async Task<(Guid, TopicChain, TopicGroups)> ReplaceAsync(TopicChain chain, TopicGroups groups, TopicState present, bool asks)
     {
         var replacement = new TopicReplacement(site, mark, chain, present);
         await replacement.CheckAsync(groups).ConfigureAwait(false);

@@ -8,6 +8,7 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
@@ -72,7 +73,7 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
         await RequireBrokersAsync().ConfigureAwait(false);
         try
         {
-            await new TopicFill(site, plan.ForFilling, preview).CreateAsync(Replicas, _hold.AsSeen, isTrial: true).ConfigureAwait(false);
+            await ReplaceAsync(preview, _hold.AsSeen, isTrial: true).ConfigureAwait(false);
         }
         catch (KafkaException refusal) when (refusal.Code == ErrorCode.TopicAuthorizationFailed)
         {
@@ -94,11 +95,8 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
         await site.Present.AlterAsync(changes, Cancellation, _hold.AsSeen).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Returns the new topic, and what the backup has, with all of the replaced topic. The id is null if the controller needed two
-    /// steps, and a client has taken the name between them.
-    /// </summary>
-    public async Task<(Guid? Id, TopicChain Chain, TopicGroups Groups)> RunAsync()
+    /// <summary>Returns the new topic, and what the backup has, with all of the replaced topic.</summary>
+    public async Task<(Guid Id, TopicChain Chain, TopicGroups Groups)> RunAsync()
     {
         // A killed command can say nothing.
         site.Run.Context.Error.WriteLine(
@@ -116,12 +114,9 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
         }
 
         site.Run.Context.Error.WriteLine($"The backup has all of {Name}, which is now replaced.");
-        var fill = new TopicFill(site, plan.ForFilling, chain);
         try
         {
-            Guid? id = await fill.CreateAsync(Replicas, _hold.AsHeld).ConfigureAwait(false)
-                ?? await InTwoStepsAsync(fill).ConfigureAwait(false);
-            return (id, chain, groups);
+            return (await ReplaceAsync(chain, _hold.AsHeld).ConfigureAwait(false), chain, groups);
         }
         catch (KafkaException refusal) when (refusal.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.TopicDeletionDisabled)
         {
@@ -140,14 +135,10 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
     private static async Task<TopicGroups> OwnGroupsAsync(TopicChain chain, TopicGroups all) =>
         chain.Parts.Count == 1 ? all : await chain.Parts[^1].ReadGroupsAsync().ConfigureAwait(false);
 
-    /// <summary>For a controller of 0.8.0. A client's new topic has no mark, so nothing else would show that records are missing.</summary>
-    private async Task<Guid?> InTwoStepsAsync(TopicFill fill)
-    {
-        await _hold.DeleteAsync().ConfigureAwait(false);
-        site.Run.Context.Error.WriteLine($"The controller cannot replace a topic in one step, so {Name} is now deleted. If this command "
-            + $"fails, the earlier records of {Name} are only in the backup. Then run barnabas undo {Name} --config FILE.");
-        return await fill.CreateAsync(Replicas, replaced: null).ConfigureAwait(false);
-    }
+    /// <summary>A controller that ignores the condition takes the request for the creation of a topic that exists.</summary>
+    private async Task<Guid> ReplaceAsync(TopicChain chain, TopicCondition replaced, bool isTrial = false) =>
+        await new TopicFill(site, plan.ForFilling, chain).CreateAsync(Replicas, replaced, isTrial).ConfigureAwait(false)
+        ?? throw Refusal($"The active controller cannot replace a topic. Run this version of Barnabas on the controllers. {UseCopy}");
 
     private async Task<(TopicChain, TopicGroups)> SaveAsync(long[] ends)
     {

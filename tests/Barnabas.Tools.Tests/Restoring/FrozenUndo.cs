@@ -9,12 +9,10 @@ namespace Barnabas.Tools.Tests.Restoring;
 /// </summary>
 internal sealed class FrozenUndo : IAsyncDisposable
 {
+    public const string Previewed = "The backup has about";
     public const string Confirmed = "will refuse producers";
     public const string Held = "Waiting for a restore point with the last records";
     public const string Saved = "which is now replaced";
-
-    /// <summary>Only with <see cref="UndoBench.ImitateEarlierController"/>.</summary>
-    public const string Deleted = "is now deleted";
     public const string Created = "Copying the records";
     public const string MostlyCopied = " 85 % of ";
     public const string Copied = "Setting the groups' offsets";
@@ -60,7 +58,8 @@ internal sealed class FrozenUndo : IAsyncDisposable
         {
             // So that the progress bar is drawn for each batch.
             clock.Skip(TimeSpan.FromMilliseconds(100));
-            FreezeIf(text.Contains(step, StringComparison.Ordinal) && error.ToString().Contains(Created, StringComparison.Ordinal));
+            bool isDue = step == Previewed || error.ToString().Contains(Created, StringComparison.Ordinal);
+            FreezeIf(isDue && text.Contains(step, StringComparison.Ordinal));
         });
         var context = new ToolContext(Stream.Null, output, error) { Random = new Random(), Time = clock, IsTerminal = step == MostlyCopied };
         int code = await ToolRunner.RunAsync(Cli.CommandCatalog.Find(tool)!, arguments, context, _bound.Token);

@@ -11,22 +11,20 @@ namespace Barnabas.Tools.Tests.Restoring;
 [Slow]
 public sealed class InterruptedUndoTests
 {
+    /// <summary>What an earlier release has left if it was killed between deleting the held topic and creating the new one.</summary>
+    private const string Deleted = "deleted";
+
     private static readonly (long, string)[] All = [(0, "a0"), (1, "a1"), (2, "b0"), (3, "b1")];
 
     public static TheoryData<string, bool> Steps() => new MatrixTheoryData<string, bool>(
-        [FrozenUndo.Confirmed, FrozenUndo.Held, FrozenUndo.Saved, FrozenUndo.Deleted, FrozenUndo.Created, FrozenUndo.Copied], [false, true]);
+        [FrozenUndo.Confirmed, FrozenUndo.Held, FrozenUndo.Saved, Deleted, FrozenUndo.Created, FrozenUndo.Copied], [false, true]);
 
     [Theory]
     [MemberData(nameof(Steps))]
     public async Task The_same_command_finishes_and_the_first_run_then_harms_nothing(string step, bool wasDeleted)
     {
         await using var site = await MistakeAsync(wasDeleted);
-        if (step == FrozenUndo.Deleted)
-        {
-            site.ImitateEarlierController();
-        }
-
-        await using var first = await FrozenUndo.StartAsync(site, "orders", step);
+        await using var first = await (step == Deleted ? KillAfterDeletionAsync(site) : FrozenUndo.StartAsync(site, "orders", step));
 
         await site.NextPointAsync();
         (await site.UndoAsync()).Succeeded();
@@ -91,18 +89,32 @@ public sealed class InterruptedUndoTests
     }
 
     [Fact]
-    public async Task A_topic_that_a_client_creates_between_the_two_steps_of_an_earlier_controller_follows_too()
+    public async Task A_topic_that_a_client_creates_just_before_the_undo_follows_the_deleted_one()
     {
-        await using var site = await MistakeAsync(wasDeleted: true);
-        site.ImitateEarlierController();
-        await using var undo = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
-        await site.UntilGoneAsync("orders");
-        await site.WriteAsync(Orders, "c0");
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 1);
+        await site.WriteAsync(Orders, "a0", "a1");
+        await site.DeleteOrdersAsync();
+        await using var undo = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Previewed);
+        await site.WriteAsync(Orders, "b0", "b1");
 
         Assert.Contains("A client has created orders again", (await undo.ThawAsync()).Succeeded().Error);
 
-        Assert.Equal([.. All, (4, "c0")], await site.ReadAsync(Orders));
-        Assert.Equal(3, await site.CommittedAsync());
+        Assert.Equal(All, await site.ReadAsync(Orders));
+    }
+
+    [Fact]
+    public async Task A_controller_that_cannot_replace_a_topic_is_refused_before_any_change()
+    {
+        await using var site = await MistakeAsync(wasDeleted: false);
+        site.ImitateOtherController();
+
+        string error = (await site.UndoAsync()).Failed().Error;
+
+        Assert.Contains("The active controller cannot replace a topic", error);
+        Assert.DoesNotContain(FrozenUndo.Confirmed, error);
+        await site.WriteAsync(Orders, "next");
+        Assert.Equal([.. All[2..], (4, "next")], await site.ReadAsync(Orders));
     }
 
     [Fact]
@@ -153,35 +165,11 @@ public sealed class InterruptedUndoTests
     public async Task Restore_also_brings_back_the_later_topic_that_a_killed_undo_has_deleted()
     {
         await using var site = await MistakeAsync(wasDeleted: true);
-        site.ImitateEarlierController();
-        await using var killed = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
-        await site.UntilGoneAsync("orders");
+        await using var killed = await KillAfterDeletionAsync(site);
 
         (await UndoPageTests.RunAsync(site, "restore --topic orders --since start --config config/server.properties")).Succeeded();
 
         Assert.Equal(All, await site.ReadAsync(Orders));
-    }
-
-    [Fact]
-    public async Task A_refusal_after_the_deletion_says_that_the_restore_is_unfinished()
-    {
-        await using var site = await MistakeAsync(wasDeleted: false);
-        site.ImitateEarlierController();
-        await using var undo = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Deleted);
-        await site.UntilGoneAsync("orders");
-        await site.Kafka.CreateTopicAsync("orders", 1);
-        await using var payer = site.Kafka.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "payer" });
-        await payer.InitTransactionsAsync();
-        payer.BeginTransaction();
-        await LostCluster.SendAsync(payer, Orders, "c0");
-
-        Assert.Contains("the earlier records of orders are only in the backup", (await undo.ThawAsync()).Failed().Error);
-
-        await payer.CommitTransactionAsync();
-        await Poll.UntilAsync("the marker", LostCluster.Bound, async () => await site.EndAsync(Orders) == 2);
-        await site.UntilSetAsync(MirrorSetting.Key, null);
-        (await site.UndoAsync()).Succeeded();
-        Assert.Equal([.. All, (4, "c0")], await site.ReadAsync(Orders));
     }
 
     [Fact]
@@ -223,7 +211,7 @@ public sealed class InterruptedUndoTests
 
     [Theory]
     [InlineData(FrozenUndo.Held)]
-    [InlineData(FrozenUndo.Deleted)]
+    [InlineData(Deleted)]
     [InlineData(FrozenUndo.Created)]
     public async Task What_release_0_7_0_has_left_is_finished(string step)
     {
@@ -246,6 +234,13 @@ public sealed class InterruptedUndoTests
         await site.WriteAsync(Orders, "next");
         Assert.Equal([.. All, (4, "next")], await site.ReadAsync(Orders));
         Assert.Equal(3, await site.CommittedAsync());
+    }
+
+    private static async Task<FrozenUndo> KillAfterDeletionAsync(LostCluster site)
+    {
+        FrozenUndo undo = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.Saved);
+        await site.DeleteOrdersAsync();
+        return undo;
     }
 
     /// <summary>The records a0 and a1 are lost, either with their topic or alone. The group has read b0.</summary>

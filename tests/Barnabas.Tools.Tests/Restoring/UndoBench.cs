@@ -23,8 +23,8 @@ internal static class UndoBench
         await LostCluster.SendAsync(producer, to, keys);
     }
 
-    /// <summary>A controller of 0.8.0 takes a replacement for the creation of a topic that exists.</summary>
-    public static void ImitateEarlierController(this LostCluster site) => site.Kafka.Replies.On<CreateTopicsRequest>(static request =>
+    /// <summary>A controller that ignores the condition, as Apache Kafka does, finds that the topic exists.</summary>
+    public static void ImitateOtherController(this LostCluster site) => site.Kafka.Replies.On<CreateTopicsRequest>(static request =>
         request.Topics is [var topic] && ExtensionField.Has(ExtensionTags.TopicCondition, topic.UnknownTaggedFields)
             ? FakeReply.Answer(new CreateTopicsResponse { Topics = [new() { Name = topic.Name, ErrorCode = ErrorCode.TopicAlreadyExists }] })
             : FakeReply.Default);
