@@ -328,7 +328,6 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         _stored = changes.ToDictionary(static pair => pair.Key, static pair => pair.Value ?? "");
     }
 
-    /// <summary>Pods of release 0.6.0 recognize a refused topic by this subject, so its wording has to stay.</summary>
     private Task<bool> TryTopicAsync(string topic, Func<Task> change) => TryAsync($"The topic {topic}", change, topic);
 
     private async Task<bool> TryAsync(string subject, Func<Task> change, string? topic = null)

@@ -27,12 +27,6 @@ internal sealed class FinishTool : Tool
         var release = Release.Parse(text);
         string hash = Release.HashOf(text);
         Declarations.Check(release);
-        if (release.Upgrade == 0)
-        {
-            // The chart of 0.4.0 promises that Helm waits for everything.
-            return await new WaitTool().RunAsync(run).ConfigureAwait(false);
-        }
-
         long began = run.Context.Time.GetTimestamp();
         while (run.Context.Time.GetElapsedTime(began) < MaxWait && hook.Files.ReadReleaseText() == text)
         {

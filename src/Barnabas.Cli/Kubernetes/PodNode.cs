@@ -95,7 +95,6 @@ internal sealed partial class PodNode
         ClaimsStop = File.Exists(_files.StopClaim) || _foreign.ClaimsStop,
         Volumes = _files.LogDirectories.Count(),
         IsAdmitted = _isAdmitted,
-        GuardsRetention = true,
         HasQuorum = _broker?.Quorum.CommittedVoters > 0,
         ReleaseHash = File.Exists(_files.ReleaseFile) ? Release.HashOf(_files.ReadReleaseText()) : null,
         AppliedHash = _declarations?.Applied.Hash,

@@ -30,10 +30,7 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
 
     public bool ClaimsStop { get; init; }
 
-    /// <summary>
-    /// When the volume's cluster was founded, in ms; 0 if 0.4.0 founded it. Null if the node does not know yet and, like the next
-    /// fields, from a node of 0.4.0.
-    /// </summary>
+    /// <summary>When the volume's cluster was founded, in ms; 0 if 0.4.0 founded it. Null if the node does not know yet.</summary>
     public long? Founding { get; init; }
 
     public int? Volumes { get; init; }
@@ -56,10 +53,10 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
     /// <summary>The hash of the release to whose size the cluster has been fitted.</summary>
     public string? FinishedHash { get; init; }
 
-    /// <summary>Whether the node follows <see cref="RolloutRetention"/>. False from a node of 0.5.0 or earlier.</summary>
-    public bool GuardsRetention { get; init; }
+    /// <summary>Only written: in a rollback, the hook of 0.9.0 refuses a change of retention unless every pod says this.</summary>
+    public bool GuardsRetention { get; } = true;
 
-    /// <summary>False for a node of 0.4.0, and for a pod that is to stop, whose files the kubelet no longer updates.</summary>
+    /// <summary>False for a pod that is to stop, whose files the kubelet no longer updates.</summary>
     [JsonIgnore]
     public bool FollowsRelease => ReleaseHash is not null && !IsTerminating;
 

@@ -60,11 +60,6 @@ internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : 
                 $"{present.PodOf(larger.Id)} has {larger.Volumes} volumes, and a lower storage.volumes would drop replicas, so nothing was changed.");
         }
 
-        if (Rollout.WhyUnguarded(present, next, pods) is { } risk)
-        {
-            throw new ToolException(risk);
-        }
-
         if (present.NodeIds.Except(next.NodeIds).Any())
         {
             await ShrinkAsync(hook, present, next, pods).ConfigureAwait(false);

@@ -57,7 +57,7 @@ internal sealed partial record Release
     /// <summary>A hash of everything whose change restarts the pods.</summary>
     public string Revision { get; set; } = "";
 
-    /// <summary>Helm's number of the upgrade, so that one with the same values declares them again. 0 in the chart of 0.4.0.</summary>
+    /// <summary>Helm's number of the upgrade, so that one with the same values declares them again.</summary>
     public int Upgrade { get; set; }
 
     public string[] SuperUsers { get; set; } = [];

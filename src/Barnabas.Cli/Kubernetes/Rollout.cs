@@ -17,21 +17,8 @@ internal static class Rollout
             : null;
 
     /// <summary>Whether a pod may still run with the settings of another release. A timeout does not rule that out.</summary>
-    public static bool MayHaveOldDefaults(Release release, PodStatus[] pods)
-    {
-        // Nodes of 0.4.0 would never take the stand-ins back.
-        bool canWithdraw = release.Upgrade > 0 && pods.All(static pod => pod.Revision is null || pod.ReleaseHash is not null);
-        return canWithdraw && pods.Any(pod => pod.Revision != release.Revision && !pod.IsGone);
-    }
-
-    /// <summary>Null unless a pod of 0.5.0 or earlier could delete records during the upgrade that both releases keep.</summary>
-    public static string? WhyUnguarded(Release present, Release next, PodStatus[] pods) =>
-        Array.Find(pods, static pod => pod.HasData is not null && !pod.GuardsRetention) is { } old
-        && RolloutRetention.RiskyDefault(present, next) is { } setting
-            ? $"{present.PodOf(old.Id)} runs Barnabas 0.5.0 or earlier, which could delete records while {setting} changes, so nothing "
-                + "was changed. Upgrade the chart and the image with the present retention settings and cleanup policies first, "
-                + "and change those in a second upgrade."
-            : null;
+    public static bool MayHaveOldDefaults(Release release, PodStatus[] pods) =>
+        pods.Any(pod => pod.Revision != release.Revision && !pod.IsGone);
 
     /// <summary>Null if the release's pods have restarted and caught up, and no others run.</summary>
     public static string? WhyUnfinished(Release release, PodStatus[] pods)

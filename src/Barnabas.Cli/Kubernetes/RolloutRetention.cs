@@ -44,29 +44,6 @@ internal static class RolloutRetention
     public static string PolicyDuring(Release release, string? before) =>
         before is null || before == DefaultPolicyOf(release) ? DefaultPolicyOf(release) : MixedPolicies;
 
-    /// <summary>
-    /// Names a default whose change needs these rules, or returns null. That is the policy, or a raised limit for which a
-    /// topic may give up its own. The topics of <paramref name="next"/> are not known.
-    /// </summary>
-    public static string? RiskyDefault(Release present, Release next)
-    {
-        if (DefaultPolicyOf(present) != DefaultPolicyOf(next))
-        {
-            return BrokerKeys[Policy];
-        }
-
-        return IsRaised(RetentionMs) ? "the default retention time" : IsRaised(RetentionBytes) ? BrokerKeys[RetentionBytes] : null;
-
-        bool IsRaised(string key)
-        {
-            long? before = DefaultOf(BrokerKeys[key], Release.AsText(present.Config));
-            return Exceeds(DefaultOf(BrokerKeys[key], Release.AsText(next.Config)), before)
-                && present.Topics.Any(topic => Exceeds(NumberOf(Release.AsText(topic.Config ?? []).GetValueOrDefault(key)), before));
-        }
-
-        static bool Exceeds(long? limit, long? other) => other >= 0 && (limit < 0 || limit > other);
-    }
-
     /// <summary>Whether a new default may take effect on pods that still have the other old defaults.</summary>
     public static bool MayApplyEarly(string brokerKey) => brokerKey != BrokerKeys[Policy];
 

@@ -74,7 +74,7 @@ public sealed class PodNodeTests : IDisposable
     [InlineData("b", "a", true)]
     public void Rollout_lasts_until_both_the_pod_and_its_settings_are_of_the_release(string ofPod, string ofSettings, bool isRollingOut)
     {
-        Release wanted = Three with { Controllers = 1, Revision = "a", Upgrade = 3 };
+        Release wanted = Three with { Controllers = 1, Revision = "a" };
         PodNode node = Open(wanted with { Revision = ofSettings }, revision: ofPod);
 
         PodStatus[] pods = [JsonSerializer.Deserialize(node.Status(null), Release.Json.Default.PodStatus)!];

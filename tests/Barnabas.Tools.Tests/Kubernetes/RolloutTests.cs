@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using Barnabas.Cli.Kubernetes;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
@@ -15,27 +15,9 @@ public sealed class RolloutTests
         Assert.Contains("kafka-node-2", Rollout.WhyDisputed(PodNodeTests.Three, "new", [Current, Terminating with { IsTerminating = false }]));
     }
 
-    [Theory]
-    [InlineData("", """ "log.cleanup.policy": "compact" """, "log.cleanup.policy")]
-    [InlineData(""" "retention.ms": 2592000000 """, """ "log.retention.hours": 720 """, "the default retention time")]
-    [InlineData(""" "retention.ms": -1 """, """ "log.retention.ms": -1 """, "the default retention time")]
-    [InlineData(""" "retention.ms": 2592000000 """, """ "log.retention.hours": 1 """, null)]
-    [InlineData(""" "retention.ms": 1000 """, """ "log.retention.hours": 720 """, null)]
-    [InlineData(""" "retention.ms": -1 """, """ "log.cleanup.policy": "delete", "num.io.threads": 4 """, null)]
-    public void The_upgrade_from_0_5_0_is_refused_if_its_pods_could_delete_too_much(string topicConfig, string nextConfig, string? setting)
-    {
-        const string Common = """ "name": "kafka", "namespace": "shop", "clusterDomain": "invalid", "clusterId": "x", "controllers": 3 """;
-        var present = Release.Parse($$"""{ {{Common}}, "topics": [{"name": "orders", "config": { {{topicConfig}} } }] }""");
-        var next = Release.Parse($$"""{ {{Common}}, "config": { {{nextConfig}} } }""");
-        PodStatus upgraded = Current with { GuardsRetention = true };
-        PodStatus old = JsonSerializer.Deserialize("""{"id": 2, "clusterId": "x", "hasData": true}""", Release.Json.Default.PodStatus)!;
-
-        string? refusal = Rollout.WhyUnguarded(present, next, [upgraded, old]);
-
-        Assert.Equal(setting is not null, refusal is not null);
-        Assert.True(refusal?.Contains($"while {setting} changes", StringComparison.Ordinal) ?? true, refusal);
-        Assert.Null(Rollout.WhyUnguarded(present, next, [upgraded, new PodStatus(1) { Error = "Connection refused" }]));
-    }
+    [Fact]
+    public void A_pod_tells_the_hook_of_the_last_release_that_it_guards_retention() =>
+        Assert.True((bool?)JsonNode.Parse(Current.ToJson())!["guardsRetention"]);
 
     [Fact]
     public void A_deputy_acts_only_if_the_active_controller_reports_that_it_cannot()
