@@ -116,19 +116,27 @@ public sealed class PointKeepingTests
     }
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(0, true)]
-    [InlineData(10, false)]
-    public void Point_before_a_deletion_or_a_loss_survives_a_round_of_the_earlier_release(int historyMinutes, bool hasLost)
+    [InlineData(0, false, false)]
+    [InlineData(0, false, true)]
+    [InlineData(0, true, false)]
+    [InlineData(0, true, true)]
+    [InlineData(10, false, false)]
+    [InlineData(10, false, true)]
+    public void Last_consistent_point_stays_for_a_deletion_or_a_loss(int historyMinutes, bool hasLost, bool hasSecondEntry)
     {
         _keeping = _keeping with { HistoryMs = historyMinutes * Minute };
         RestorePoint later = hasLost ? Consistent : Consistent with { Logs = [] };
         Run(5, Consistent);
         Run(3, later with { Flaw = "A broker restarts." }, hasLost);
-        Assert.Equal(5, _list.LastConsistent?.Round);
+        KeptPoint consistent = Assert.Single(_list.Kept, static kept => kept.Round == 5);
+        Assert.Same(consistent, _list.LastConsistent);
+        if (hasSecondEntry)
+        {
+            // As releases up to 0.9.0 stored the list.
+            KeptPoint second = consistent with { Topics = [], PrecedesLoss = false };
+            _list = _list with { Kept = _keeping.Remaining([.. _list.Kept, second], _list.Latest, _list.Latest.TakenAtMs) };
+        }
 
-        // This is what release 0.5.0 does with its first consistent point.
-        _list = _list with { Latest = _list.Latest with { Flaw = null }, Kept = [.. _list.Kept.Where(kept => kept != _list.LastConsistent)] };
         Run(50, later);
 
         Assert.Equal(hasLost ? KeptFor.Loss : KeptFor.Deletion, Assert.Single(_list.Kept, static kept => kept.Round == 5).Reason);

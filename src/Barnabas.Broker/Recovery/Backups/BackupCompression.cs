@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Barnabas.Broker.Backups;
 
-/// <summary>Large restore points are stored with gzip, which release 0.5.0 cannot read. Pure.</summary>
+/// <summary>Large restore points are stored with gzip. Pure.</summary>
 internal static class BackupCompression
 {
     private const int MaxPlainBytes = 24 * 1024;

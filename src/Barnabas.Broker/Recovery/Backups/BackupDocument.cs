@@ -8,7 +8,7 @@ internal abstract record BackupDocument
     /// <summary>Later releases may add members without changing it.</summary>
     public const int FirstVersion = 1;
 
-    /// <summary>For the metadata and the plan of a cluster with restore points. Earlier releases would restore stale offsets.</summary>
+    /// <summary>For the metadata and the plan of a cluster with restore points.</summary>
     public const int VersionWithPoints = 2;
 
     [JsonPropertyOrder(-2)]

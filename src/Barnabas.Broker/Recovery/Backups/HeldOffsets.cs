@@ -11,7 +11,7 @@ internal sealed record HeldOffsets(Guid TopicId, int Partition, long Start, long
     [JsonIgnore]
     public (Guid TopicId, int Partition) Key => (TopicId, Partition);
 
-    /// <summary>A round of release 0.5.0 keeps the history but drops its holds. Then all offsets are held until the next sweep.</summary>
+    /// <summary>A list that release 0.5.0 has written last may have a history without holds. Then all offsets are held until the next sweep.</summary>
     public static IEnumerable<HeldOffsets> Of(PointList list)
     {
         if (list.Held is not null || list.Kept.All(static kept => kept.Reason != KeptFor.History))

@@ -26,7 +26,7 @@ internal sealed record KeptPoint(string Name, KeptFor Reason, long Round, long T
         init;
     }
 
-    /// <summary>Whether it may be the only point with some deleted records, and so is not thinned out. Release 0.6.0 drops this.</summary>
+    /// <summary>Whether it may be the only point with some deleted records, and so is not thinned out.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOwnOffsets { get; init; }
 
@@ -59,7 +59,7 @@ internal sealed record KeptPoint(string Name, KeptFor Reason, long Round, long T
     }
 }
 
-/// <summary>The numbers are stored. Release 0.5.0 acts on the first three, and keeps any other point as long as a deleted topic.</summary>
+/// <summary>The numbers are stored.</summary>
 internal enum KeptFor
 {
     /// <summary>No later point is consistent.</summary>

@@ -42,16 +42,13 @@ internal sealed record PointKeeping(long HistoryMs, long DeletedMs)
         }
 
         // A partition is usually offline before it loses records, so the point just before the loss is not consistent.
+        // Releases up to 0.9.0 gave the last consistent point a second entry for a loss or a deletion.
         if (hasLost && list.LastConsistent is { } consistent && !points.Exists(one => one.Name == consistent.Name && one.PrecedesLoss))
         {
             points[points.IndexOf(consistent)] = consistent with { PrecedesLoss = true, KeptAtMs = next.TakenAtMs };
         }
 
-        // Release 0.5.0 may lead the next round. It acts on one reason for each entry, so a second reason needs its own entry.
-        List<KeptPoint> kept = Remaining(points, next, next.TakenAtMs);
-        return kept.Find(static one => one.Reason == KeptFor.Consistency && (one.PrecedesLoss || one.Topics.Count > 0)) is { } shared
-            ? Remaining([.. kept, shared with { Topics = [], PrecedesLoss = false }], next, next.TakenAtMs)
-            : kept;
+        return Remaining(points, next, next.TakenAtMs);
     }
 
     /// <summary>Returns the rules for the next round, once a list has replaced the one with the given point.</summary>

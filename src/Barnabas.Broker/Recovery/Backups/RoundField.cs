@@ -4,7 +4,7 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Backups;
 
-/// <summary>A query or a reply as a tagged field of DescribeCluster, which Apache Kafka and earlier releases ignore.</summary>
+/// <summary>A query or a reply as a tagged field of DescribeCluster, which Apache Kafka ignores.</summary>
 internal static class RoundField
 {
     private const int Tag = ExtensionTags.BackupRound;

@@ -101,7 +101,7 @@ internal sealed class RoundLeader(
         RestorePoint replaced = list.Latest;
         PointKeeping keeping = PointKeeping.Of(node.Current.Value, list.HasDefaultHistory) with { Unthinned = _unthinned };
         list = await AddAsync(backup, list, point with { MarkedAtMs = markedAtMs }, keeping, reports).ConfigureAwait(false);
-        if (!await stored.TryReplaceAsync(backup, list, MayCompress(list.HistoryMs, reports)).ConfigureAwait(false))
+        if (!await stored.TryReplaceAsync(backup, list).ConfigureAwait(false))
         {
             return new RoundResult($"{backup.KeyOf(PointList.Name)} cannot be replaced. Check that the store honours If-Match.");
         }
@@ -151,9 +151,6 @@ internal sealed class RoundLeader(
             problems.OnFailed(TieringWork.BackupSweep, partition: null, failure);
         }
     }
-
-    /// <summary>Without a history, the backup stays as release 0.5.0 can read it, so that an upgrade can be rolled back.</summary>
-    private static bool MayCompress(long historyMs, RoundReports reports) => historyMs > 0 && !reports.HasEarlierRelease;
 
     private static string? DamageOf(RestorePoint point, TopicsImage topics) =>
         point.Logs.FirstOrDefault(static log => log.Copy.Gap is not null) is { Copy.Gap: { } gap } log
@@ -242,7 +239,7 @@ internal sealed class RoundLeader(
         {
             // A restore takes the newest credentials, so replaced ones need not stay in the store.
             RestorePoint last = added.Narrow(list.Latest) with { Cluster = list.Latest.Cluster with { Credentials = null } };
-            await packs.PutAsync(name, last, BackupJson.Default.RestorePoint, MayCompress(keeping.HistoryMs, reports)).ConfigureAwait(false);
+            await packs.PutAsync(name, last, BackupJson.Default.RestorePoint, mayCompress: true).ConfigureAwait(false);
         }
 
         if (reports.Packs.Count > 0)

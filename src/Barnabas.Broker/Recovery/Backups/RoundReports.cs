@@ -33,9 +33,6 @@ internal sealed class RoundReports(IEnumerable<int> brokers, MetadataImage atSta
 
     public bool HasMore { get; private set; }
 
-    /// <summary>Whether a broker of release 0.5.0 takes part, which may lead the next round.</summary>
-    public bool HasEarlierRelease { get; private set; }
-
     public bool HasLost => _outcomes.Exists(static outcome => outcome.HasLost);
 
     /// <summary>Returns the logs that a broker has marked, although newer metadata has another leader epoch.</summary>
@@ -54,7 +51,6 @@ internal sealed class RoundReports(IEnumerable<int> brokers, MetadataImage atSta
         else if (step == RoundStep.Prepare)
         {
             _led[broker] = reply.Led ?? [];
-            HasEarlierRelease |= !reply.ReadsCompressed;
         }
         else
         {

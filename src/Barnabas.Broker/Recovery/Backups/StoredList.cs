@@ -43,9 +43,9 @@ internal sealed partial class StoredList(NodeTasks tasks, ILogger logger)
     }
 
     /// <summary>Returns false if the store no longer has the version that was last read.</summary>
-    public async Task<bool> TryReplaceAsync(BackupStore backup, PointList list, bool mayCompress)
+    public async Task<bool> TryReplaceAsync(BackupStore backup, PointList list)
     {
-        byte[] bytes = backup.Encode(PointList.Name, list, BackupJson.Default.PointList, mayCompress);
+        byte[] bytes = backup.Encode(PointList.Name, list, BackupJson.Default.PointList, mayCompress: true);
         if (!await backup.Store.TryPutAsync(backup.KeyOf(PointList.Name), bytes, _version, tasks.Stopping).ConfigureAwait(false))
         {
             return false;

@@ -25,7 +25,7 @@ internal sealed partial record RestoreMark(string Cluster, Guid Source)
     /// <summary>Whether the topic has its own records, and waits to be replaced. Otherwise it is being filled.</summary>
     public bool IsHold { get; init; }
 
-    /// <summary>The details follow the cluster's id, so that earlier releases accept the value.</summary>
+    /// <summary>The details follow the cluster's id.</summary>
     public MirrorSetting Setting => new MirrorSetting(
         MirrorSetting.Backup, Cluster + Part("since", Since) + Part("point", Point) + Part("run", Holder), Source).AsOriginalIf(IsHold);
 
