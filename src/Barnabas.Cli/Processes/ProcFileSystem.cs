@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Barnabas.Cli.Processes;
 
-/// <summary>Linux's <c>/proc</c>, which shows every server however it was started, including those of earlier releases. Stateless.</summary>
+/// <summary>Linux's <c>/proc</c>, which shows every server however it was started. Stateless.</summary>
 internal sealed class ProcFileSystem : ProcessTable
 {
     /// <summary>Fields of <c>/proc/PID/stat</c>, counted from the one after the name.</summary>

@@ -1,6 +1,6 @@
 namespace Barnabas.Client.Copying;
 
 /// <summary>The ids of the brokers that are not known to take copy requests.</summary>
-/// <param name="Lacking">Apache Kafka, an earlier release, or a cluster that still uses ZooKeeper.</param>
+/// <param name="Lacking">Apache Kafka, or a cluster that still uses ZooKeeper.</param>
 /// <param name="Unreachable">Those that did not respond.</param>
 internal sealed record CopySupport(IReadOnlyList<int> Lacking, IReadOnlyList<int> Unreachable);

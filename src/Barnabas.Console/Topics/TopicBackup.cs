@@ -15,7 +15,7 @@ internal static class TopicBackup
         {
             ["savesPoint"] = savesPoint,
 
-            // A broker of 0.7.0 saves no point on demand, but its backup may have the topic.
+            // An excluded topic gets no new point, but earlier points may have it.
             ["clusterHasBackup"] = savesPoint || (await call.StatusAsync()).HasBackup,
         };
     }

@@ -69,7 +69,7 @@ public sealed class MetadataVersion
     public static MetadataVersion Latest { get; } = FromLevel(33);
 
     /// <summary>
-    /// The level of a new cluster that asks for none. A level cannot be lowered again, so this is the newest one that Kafka 4.3 and our earlier releases know.
+    /// The level of a new cluster that asks for none. A level cannot be lowered again, so this is the newest one that Kafka 4.3 knows.
     /// </summary>
     internal static MetadataVersion Default { get; } = FromLevel(30);
 

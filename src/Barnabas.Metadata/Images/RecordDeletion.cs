@@ -20,7 +20,7 @@ internal sealed record RecordDeletion(long Offset, int Epoch)
             ? new(BinaryPrimitives.ReadInt64BigEndian(data.Span), BinaryPrimitives.ReadInt32BigEndian(data.Span[sizeof(long)..]))
             : null;
 
-    /// <summary>Apache Kafka and earlier releases ignore this field.</summary>
+    /// <summary>Apache Kafka ignores this field.</summary>
     public List<RawTaggedField> ToFields()
     {
         byte[] data = new byte[Bytes];

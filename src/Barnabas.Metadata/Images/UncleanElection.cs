@@ -34,7 +34,7 @@ internal sealed record UncleanElection(int Epoch, ImmutableArray<int> PassedOver
     public bool HasPassedOver(int brokerId, int alignedEpoch, bool hasRecords) =>
         IsAfter(alignedEpoch) && (hasRecords || PassedOver.Contains(brokerId));
 
-    /// <summary>Apache Kafka and earlier releases ignore this field. The other fields must have lower tags.</summary>
+    /// <summary>Apache Kafka ignores this field. The other fields must have lower tags.</summary>
     public List<RawTaggedField> ToFields(List<RawTaggedField>? others)
     {
         int[] values = [Epoch, PassedOver.Length, .. PassedOver];

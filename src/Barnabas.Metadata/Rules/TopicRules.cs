@@ -32,7 +32,7 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
     ]);
 
     /// <summary>
-    /// The voters and the running brokers of Apache Kafka or of an earlier release. The registration of a retired controller does
+    /// The voters and the running brokers of Apache Kafka. The registration of a retired controller does
     /// not count, because most metadata versions cannot remove it.
     /// </summary>
     public static int[] NodesThatIgnore(ClusterImage cluster, IEnumerable<int> voters)

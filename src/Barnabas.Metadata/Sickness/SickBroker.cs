@@ -21,7 +21,7 @@ internal sealed record SickBroker(int Id, long Epoch, Symptom Symptom, int Delay
     /// <summary>Whether the symptom has gone, and only the <see cref="Probation"/> is left.</summary>
     public bool IsRecovering { get; init; }
 
-    /// <summary>How much longer a recovering broker has to stay well. Null if a controller of release 0.7.0 has not said.</summary>
+    /// <summary>How much longer a recovering broker has to stay well. Null if that is unknown.</summary>
     public int? ProbationLeftMs { get; init; }
 
     /// <summary>The value of a metric's label.</summary>

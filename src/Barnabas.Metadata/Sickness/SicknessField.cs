@@ -117,10 +117,9 @@ internal static class SicknessField
             successions.Add(new Succession(reader.ReadUuid(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32()));
         }
 
-        // Release 0.7.0 ends the field here.
-        bool isSuspected = reader.Remaining > 0 && reader.ReadBoolean();
-        bool isRebalanceNear = reader.Remaining > 0 && reader.ReadBoolean();
-        for (int i = 0; i < sick.Count && reader.Remaining > 0; i++)
+        bool isSuspected = reader.ReadBoolean();
+        bool isRebalanceNear = reader.ReadBoolean();
+        for (int i = 0; i < sick.Count; i++)
         {
             sick[i] = sick[i] with { ProbationLeftMs = reader.ReadInt32() is >= 0 and var leftMs ? leftMs : null };
         }

@@ -10,7 +10,7 @@ internal static class StatusField
     public static DescribeClusterRequest RequestOf(StatusQuery query) =>
         new() { UnknownTaggedFields = [ExtensionField.Of(ExtensionTags.Status, query)] };
 
-    /// <summary>Returns null if the node runs Apache Kafka or an earlier release.</summary>
+    /// <summary>Returns null if the node runs Apache Kafka.</summary>
     public static StatusReply? ReplyIn(DescribeClusterResponse response) =>
         ExtensionField.Find<StatusReply>(ExtensionTags.Status, response.UnknownTaggedFields);
 

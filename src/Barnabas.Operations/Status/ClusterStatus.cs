@@ -20,7 +20,7 @@ internal sealed class ClusterStatus(ClusterFacts facts)
     /// <summary>What could not be checked, and why. A cluster is healthy only if this is empty too.</summary>
     public required IReadOnlyList<string> Unchecked { get; init; }
 
-    /// <summary>The entries of <see cref="Unchecked"/> that are due to nodes of Apache Kafka or of an earlier release.</summary>
+    /// <summary>The entries of <see cref="Unchecked"/> that are due to nodes of Apache Kafka.</summary>
     public required IReadOnlyList<string> Unsupported { get; init; }
 
     /// <summary>Whether every check that the nodes' software offers has run, and no problem blocks a rolling restart.</summary>

@@ -26,7 +26,7 @@ internal sealed class RuleBook(IAdminClient admin, CancellationToken cancellatio
     {
         (await TryAsync(rule.Name, rule.Text).ConfigureAwait(false)).EnsureSuccess();
 
-        // Apache Kafka and earlier releases accept every unknown setting, even an empty rule.
+        // Apache Kafka accepts every unknown setting, even an empty rule.
         if ((await TryAsync(rule.Name, "").ConfigureAwait(false)).IsSuccess)
         {
             throw Unsupported();

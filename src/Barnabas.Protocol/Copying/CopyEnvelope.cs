@@ -6,7 +6,7 @@ namespace Barnabas.Protocol.Copying;
 
 /// <summary>
 /// Turns a partition's records in a produce request into a copy request: batches that keep their offsets. It looks like a batch
-/// of a format that does not exist, so Apache Kafka and earlier releases refuse it instead of assigning offsets.
+/// of a format that does not exist, so Apache Kafka refuses it instead of assigning offsets.
 /// Layout (big-endian): expected log end 8, length of the rest 4, <see cref="MirrorSetting.Id"/> 4, signature 5, batches. Stateless.
 /// </summary>
 internal static class CopyEnvelope

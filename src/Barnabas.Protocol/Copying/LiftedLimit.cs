@@ -5,7 +5,7 @@ internal static class LiftedLimit
 {
     /// <summary>
     /// Every broker reads and reports this as -1, but the metadata keeps the spelling until someone sets the key. A key of its own
-    /// would outlast that change, and earlier releases and Apache Kafka would refuse it.
+    /// would outlast that change, and Apache Kafka would refuse it.
     /// </summary>
     public const string Value = "-01";
 

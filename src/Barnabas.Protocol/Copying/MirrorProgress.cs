@@ -18,7 +18,7 @@ internal sealed record MirrorProgress(Guid TopicId, long Epoch, long SinceMs)
     private const int Fields = 11;
     private const int MaxTextLength = 500;
 
-    /// <summary>Begins the fields that release 0.5.0 lacks. That release reads them as a part of the note.</summary>
+    /// <summary>Begins the fields after the note. The progress that release 0.5.0 stored lacks them.</summary>
     private const string Extension = "\nchecks\t";
 
     /// <summary>Whether the first copy has been completed.</summary>

@@ -20,7 +20,7 @@ internal sealed record MirrorSetting(string SourceCluster, string DestinationClu
 
     private const string Prefix = "copying:";
 
-    /// <summary>Follows the destination's id, so that brokers of 0.5.0 accept the value and its mirror holds the topic.</summary>
+    /// <summary>Follows the destination's id.</summary>
     private const string OriginalSuffix = "~original";
 
     /// <summary>Whether the topic keeps its own settings and old records, as the main cluster's topics do in a failback.</summary>

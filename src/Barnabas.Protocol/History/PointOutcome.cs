@@ -3,7 +3,7 @@ namespace Barnabas.Protocol.History;
 /// <summary>The outcome of a request for a restore point. The numbers go over the wire.</summary>
 internal enum PointOutcome : sbyte
 {
-    /// <summary>The broker has ignored the request: it has no remote store, or runs Apache Kafka or an earlier release.</summary>
+    /// <summary>The broker has ignored the request: it has no remote store, or runs Apache Kafka.</summary>
     Unsupported = 0,
 
     Saved = 1,

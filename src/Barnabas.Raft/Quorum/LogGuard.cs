@@ -20,7 +20,6 @@ internal sealed class LogGuard(ReplicatedQuorumOptions options, MetadataLog log,
                 conflict);
         }
 
-        // Release 0.6.0 reads both fields.
         log.GiveUpUnverified(Encoding.UTF8.GetBytes($$"""{"differences":["{{conflict.Message}}"],"heldTopics":[]}"""));
         return new RaftStorageException(
             $"{conflict.Message} Most controllers seem to have been restored from older copies. This node sets {log.Directory} aside. "

@@ -27,7 +27,7 @@ public sealed class RestoreProblemTests
         Assert.Contains("barnabas undo TOPIC", $"{problem["fix"]}");
         Assert.Contains("restore-unfinished", await person.RunAsync("cluster status --wait 30s"));
 
-        // This is the query of release 0.7.0, which lets every unknown code block.
+        // A broker's query for a controller's report does not ask for restores.
         var inspection = new Inspection(nodeId: 1, nowMs: 0, new StatusQuery());
         RestoreCheck.Run(inspection, cluster.Broker.Image);
         Assert.Empty(inspection.Problems);

@@ -66,7 +66,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         };
     }
 
-    /// <summary>The broker checks too, because a controller of an earlier release would store a rule and ignore it.</summary>
+    /// <summary>The broker checks too, because a controller of Apache Kafka would store a rule and ignore it.</summary>
     private string? ErrorOfRules(ConfigAlteration alteration)
     {
         MetadataImage current = image();

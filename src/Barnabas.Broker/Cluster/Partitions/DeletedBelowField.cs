@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Partitions;
 /// <summary>
 /// The offset below which a leader has deleted its records, as a tagged field of a response that refuses a follower's fetch
 /// offset. The leader's log may start later, if segments were removed by hand. A follower that starts over needs the
-/// difference at once, because its next fetch lets it lead. Apache Kafka and earlier releases ignore the field. Stateless.
+/// difference at once, because its next fetch lets it lead. Apache Kafka ignores the field. Stateless.
 /// </summary>
 internal static class DeletedBelowField
 {

@@ -6,7 +6,7 @@ namespace Barnabas.Broker.Partitions;
 /// <summary>
 /// The holes of a log, as a tagged field of a fetched partition. Without it, another broker would take them for the work
 /// of compaction. A follower also gets the holes before its fetch offset, because it may have those records.
-/// Apache Kafka and earlier releases ignore it. Stateless.
+/// Apache Kafka ignores it. Stateless.
 /// </summary>
 internal static class HolesField
 {

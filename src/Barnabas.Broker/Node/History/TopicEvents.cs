@@ -90,7 +90,7 @@ internal static class TopicEvents
         {
             if (resource.Type == ConfigResourceType.Topic && before.Topics.Find(resource.Name) is { } same && after.Topics.Find(same.Id) is not null)
             {
-                // Values are left out, because a broker of an earlier release passes the text on without asking for DESCRIBE_CONFIGS.
+                // Values are left out, because seeing them needs DESCRIBE_CONFIGS.
                 var (old, now) = (before.Configurations.Of(resource), after.Configurations.Of(resource));
                 if (RestoreStep(RestoreOf(before, resource.Name), RestoreOf(after, resource.Name)) is { } step)
                 {

@@ -38,7 +38,7 @@ internal static class RuleCheck
             inspection.Report(invalid with { Details = errors, AllowsRestarts = true });
         }
 
-        // Tools take a node's problems from its other reply, so those of earlier releases do not count this notice as one.
+        // Tools take a node's problems from its other reply, so this notice does not count as one.
         if (inspection.Query.IsForCluster && NonCompliant(image, rules, configuration) is [_, ..] topics)
         {
             inspection.Report(new Problem(ProblemKind.TopicsBreakRules, IsCritical: false, "", "") { Partitions = topics });

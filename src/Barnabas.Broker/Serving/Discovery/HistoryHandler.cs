@@ -126,7 +126,7 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
         var response = new HistoryReport(ErrorCode.None, events, unknown) { Queues = queues, Appends = appends }.ToResponse();
         if (query.IsLocal && changes.Count > 0)
         {
-            // Not among the events, which a broker of an earlier release would pass on without checking these permissions.
+            // Not among the events, because changes need other permissions.
             response.UnknownTaggedFields!.Insert(0, ExtensionField.Of(ExtensionTags.Changes, new RecentChanges { Changes = changes }));
         }
 

@@ -11,7 +11,7 @@ internal static class TopicZnodes
     /// <summary>The leader epoch and partition epoch of a partition that the controller has not given a state yet.</summary>
     public const int NoEpoch = -1;
 
-    /// <summary>Apache Kafka and earlier releases ignore this key of a state, and drop it with their next write.</summary>
+    /// <summary>Apache Kafka ignores this key of a state, and drops it with its next write.</summary>
     private const string UncleanKey = "barnabas_unclean_election";
 
     public static byte[] WriteAssignment(TopicImage topic)
