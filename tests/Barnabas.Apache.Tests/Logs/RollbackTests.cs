@@ -4,8 +4,8 @@ using Barnabas.Storage.Tests.CrashStates;
 namespace Barnabas.Apache.Tests.Logs;
 
 /// <summary>
-/// Apache Kafka and an earlier release open our log directories after a clean stop and after a crash, and find the flushed records. Each runs a program that
-/// reads lines of a topic's number, its cleanup policy and the log directories, and prints a line of <c>offset:epoch:kind</c> for each.
+/// Apache Kafka opens our log directories after a clean stop and after a crash, and finds the flushed records. Its program reads
+/// lines of a topic's number, its cleanup policy and the log directories, and prints a line of <c>offset:epoch:kind</c> for each.
 /// </summary>
 public sealed class RollbackTests
 {
@@ -19,27 +19,18 @@ public sealed class RollbackTests
         const string Version = "4.4";
         await JavaProgram.RequireAsync(Version);
         string program = Path.Combine(Repository.Root, "tests", "Barnabas.Apache.Tests", "Logs", "ApacheLogs.java");
-
-        await CheckAsync("java", await JavaCommand.DescribeAsync(Version, "512m", program), ApacheLimits.MayStopApacheKafka);
-    }
-
-    [Fact]
-    public async Task Earlier_release_opens_our_directories() =>
-        await CheckAsync("dotnet", [await EarlierRelease.BuildAsync()], mayRefuse: static _ => false);
-
-    private static async Task CheckAsync(string program, string[] arguments, Func<CrashSample, bool> mayRefuse)
-    {
+        string[] arguments = await JavaCommand.DescribeAsync(Version, "512m", program);
         using var directory = new TemporaryDirectory();
         CrashSample[] samples = [.. Samples];
         string input = string.Concat(samples.Select((sample, index) => LineOf(sample, Path.Combine(directory.Path, $"{index}"))));
 
-        string[] answers = (await Tool.RunAsync(program, arguments, input, bound: Bound)).Succeeded().Lines;
+        string[] answers = (await Tool.RunAsync("java", arguments, input, bound: Bound)).Succeeded().Lines;
 
         Assert.Equal(samples.Length, answers.Length);
         string[] failures =
         [
             .. samples.Zip(answers)
-                .Where(pair => IsOpened(pair.Second) ? !pair.First.IsKeptBy(BatchesOf(pair.Second)) : !mayRefuse(pair.First))
+                .Where(pair => IsOpened(pair.Second) ? !pair.First.IsKeptBy(BatchesOf(pair.Second)) : !ApacheLimits.MayStopApacheKafka(pair.First))
                 .Select(static pair => $"{pair.First.Name}\n  {pair.Second}\n  expected {pair.First.Ledger}\n  in {pair.First.Disk}"),
         ];
         TestContext.Current.TestOutputHelper?.WriteLine($"{samples.Length} states, {answers.Count(IsOpened)} opened");

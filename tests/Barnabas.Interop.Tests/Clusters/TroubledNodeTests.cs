@@ -13,7 +13,7 @@ public sealed class TroubledNodeTests(ITestOutputHelper output)
         Assert.SkipUnless(Tool.OnPath("cc"), "There is no C compiler (Debian: gcc).");
         (await NetworkNamespace.CreateAsync()).Dispose();
 
-        string last = Path.Combine(await Release.Last.BuildAsync(), "barnabas");
+        string last = await Release.Last.BuildAsync();
         string flavour = new DirectoryInfo(AppContext.BaseDirectory).Name;
         Dictionary<string, string> variables = new()
         {
@@ -21,7 +21,7 @@ public sealed class TroubledNodeTests(ITestOutputHelper output)
         };
         ToolResult result = await Tool.RunAsync(
             Path.Combine(Repository.Root, "benchmarks", "sick.sh"),
-            ["--judge", $"{Release.Versions[^1]}={last}", $"this build={BrokerProcess.Executable()}"],
+            ["--judge", $"{Release.Last.Version}={last}", $"this build={BrokerProcess.Executable()}"],
             environment: variables,
             bound: Bound);
 

@@ -18,7 +18,7 @@ public sealed class RollingUpgradeTests
     [Fact]
     public async Task Cluster_is_upgraded_and_rolled_back_under_load_without_losing_a_record()
     {
-        string[] earlier = [Path.Combine(await Release.Last.BuildAsync(), "barnabas")];
+        string[] earlier = [await Release.Last.BuildAsync()];
         await using BrokerProcess first = new(BrokerKind.Barnabas), second = new(BrokerKind.Barnabas), third = new(BrokerKind.Barnabas);
         BrokerProcess[] nodes = [first, second, third];
         await StartAsync(nodes, earlier);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -21,33 +20,24 @@ internal static class ProgramCompiler
 
     private static readonly CSharpParseOptions Parsing = new(LanguageVersion.Preview);
 
-    private static readonly CSharpCompilationOptions Options = new(OutputKind.ConsoleApplication, nullableContextOptions: NullableContextOptions.Enable);
+    /// <summary>The SDK also suppresses CS1701, which any library for an older .NET causes.</summary>
+    private static readonly CSharpCompilationOptions Options = new(
+        OutputKind.ConsoleApplication,
+        nullableContextOptions: NullableContextOptions.Enable,
+        specificDiagnosticOptions: [new("CS1701", ReportDiagnostic.Suppress)]);
 
     private static readonly ImmutableArray<MetadataReference> References =
         [.. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).Select(static path => MetadataReference.CreateFromFile(path))];
-
-    private static readonly ConcurrentDictionary<string, MetadataReference[]> ReferencesIn = [];
 
     private static readonly SyntaxTree Usings = Parse(ImplicitUsings, "ImplicitUsings.cs");
 
     /// <summary>The assembly's bytes.</summary>
     /// <exception cref="InvalidDataException">It does not compile, or with warnings: the message has them.</exception>
-    public static byte[] Compile(string name, params IEnumerable<(string File, string Source)> sources) => Compile(name, References, sources);
-
-    /// <summary>Compiles against the Barnabas assemblies in a directory, instead of those of this build.</summary>
-    public static byte[] CompileAgainst(string directory, string name, params IEnumerable<(string File, string Source)> sources)
-    {
-        var others = References.Where(static reference => !Path.GetFileName(reference.Display!).StartsWith("barnabas", StringComparison.OrdinalIgnoreCase));
-        var ours = ReferencesIn.GetOrAdd(
-            directory, static directory => [.. Directory.GetFiles(directory, "Barnabas.*.dll").Select(static path => MetadataReference.CreateFromFile(path))]);
-        return Compile(name, [.. others, .. ours], sources);
-    }
-
-    private static byte[] Compile(string name, ImmutableArray<MetadataReference> references, IEnumerable<(string File, string Source)> sources)
+    public static byte[] Compile(string name, params IEnumerable<(string File, string Source)> sources)
     {
         SyntaxTree[] trees = [Usings, .. sources.Select(static source => Parse(source.Source, source.File))];
         bool isProgram = trees.Any(static tree => tree.GetCompilationUnitRoot().Members.Any(static member => member is GlobalStatementSyntax));
-        var compilation = CSharpCompilation.Create(name, trees, references, Options.WithOutputKind(isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary));
+        var compilation = CSharpCompilation.Create(name, trees, References, Options.WithOutputKind(isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary));
         using var assembly = new MemoryStream();
         var result = compilation.Emit(assembly);
         string[] complaints = [.. result.Diagnostics.Where(static diagnostic => diagnostic.Severity >= DiagnosticSeverity.Warning).Select(static diagnostic => diagnostic.ToString())];

@@ -12,10 +12,12 @@ namespace Barnabas.Tools.EndToEnd.Tests.Documentation;
 /// </summary>
 public sealed partial class ReadmeTests
 {
-    [Fact]
-    public async Task The_first_minutes_go_as_the_readme_says()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_first_minutes_go_as_the_readme_says(bool isOfLastRelease)
     {
-        string readme = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "README.md"));
+        string readme = isOfLastRelease ? await Promise.ReadAsync("README.md") : Repository.Read("README.md");
         string section = readme[readme.IndexOf("## From the command line", StringComparison.Ordinal)..];
         section = section[..section.IndexOf("\n#", 1, StringComparison.Ordinal)];
         using var checkout = new Checkout();

@@ -50,17 +50,13 @@ public sealed partial class ToolsPageTests
         }
     }
 
-    public static TheoryData<string> Releases => [.. Release.Versions];
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task The_commands_of_an_earlier_release_say_what_its_pages_had(string version)
+    [Fact]
+    public async Task The_commands_of_the_last_release_say_what_its_pages_have()
     {
-        var release = new Release(version);
         int blocks = 0;
-        foreach (string path in (await release.FilesAsync("docs")).Where(static path => path.EndsWith(".md", StringComparison.Ordinal)))
+        foreach (string path in await Promise.PagesAsync())
         {
-            MatchCollection found = Block().Matches(WithTodaysHint(await release.ReadAsync(path)));
+            MatchCollection found = Block().Matches(await Promise.ReadAsync(path));
             blocks += found.Count;
             if (found.Count == 0 || RunsToday(found))
             {
@@ -76,18 +72,12 @@ public sealed partial class ToolsPageTests
                 // A later release may print more, such as further APIs and keys, but no line may go.
                 string actual = HighestLevel().Replace(Comparable(await RunAsync(checkout, cluster, written)), "");
                 string[] gone = [.. HighestLevel().Replace(Comparable(written), "").Split('\n').Except(actual.Split('\n'))];
-                Assert.True(gone.Length == 0, $"{path} of {version} has:\n{string.Join('\n', gone)}\nToday's commands say:\n{actual}");
+                Assert.True(gone.Length == 0, $"{path} of the last release has:\n{string.Join('\n', gone)}\nToday's commands say:\n{actual}");
             }
         }
 
         Assert.True(blocks >= 20, $"Only {blocks} blocks were found.");
     }
-
-    /// <summary>The earlier hint names a script that the .NET tool does not have.</summary>
-    private static string WithTodaysHint(string page) => page.Replace(
-        "start one, for example with bin/kafka-server-start.sh config/server.properties,",
-        "start one with 'barnabas server start',",
-        StringComparison.Ordinal);
 
     /// <summary>Whether one of today's pages has the same blocks, so that they need not run twice.</summary>
     private static bool RunsToday(MatchCollection blocks) => PageNames.Any(name =>

@@ -86,7 +86,7 @@ public sealed class RepairTests
     public async Task Upgrade_is_rolled_back_also_on_a_node_that_has_crashed()
     {
         Storm.Require();
-        string earlier = Path.Combine(await Release.Last.BuildAsync(), "barnabas");
+        string earlier = await Release.Last.BuildAsync();
         await using var site = new RepairSite();
         await site.CreateAsync();
 

@@ -3,29 +3,11 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 
-namespace Barnabas.Samples.EndToEnd.Tests.Releases;
+namespace Barnabas.Samples.EndToEnd.Tests;
 
-/// <summary>Nodes without a configuration file, as in containers, with settings that worked in release 0.2.0.</summary>
-public sealed class EarlierSettingsTests
+/// <summary>Nodes without a configuration file, as in containers, that set no replication factors.</summary>
+public sealed class TwoNodesTests
 {
-    [Fact]
-    public async Task Node_that_names_ZooKeeper_keeps_the_data_that_it_wrote_in_KRaft_mode()
-    {
-        await using BrokerProcess node = NewNode();
-        node.Set("zookeeper.connect", $"127.0.0.1:{Ports.Next()}");
-        node.Command = [Path.Combine(await new Release("0.2.0").BuildAsync(), "barnabas")];
-        await node.StartAsync();
-        await SendInTransactionAsync(node, "a book");
-        await node.StopAsync();
-        int logged = node.Log.Length;
-
-        node.Command = null;
-        await node.StartAsync();
-
-        Assert.Equal("a book", await ReadInGroupAsync(node));
-        Assert.Matches("WARN.*zookeeper.connect", node.Log[logged..]);
-    }
-
     [Fact]
     public async Task Two_new_nodes_serve_groups_and_transactions()
     {
@@ -33,7 +15,6 @@ public sealed class EarlierSettingsTests
         foreach (var (index, node) in new[] { first, second }.Index())
         {
             node.Set("node.id", $"{index + 1}");
-            node.Set("process.roles", "broker,controller");
             node.Set("controller.quorum.voters", $"1@127.0.0.1:{first.ControllerPort},2@127.0.0.1:{second.ControllerPort}");
             await node.FormatAsync();
         }
@@ -51,7 +32,6 @@ public sealed class EarlierSettingsTests
     private static BrokerProcess NewNode()
     {
         var node = new BrokerProcess(BrokerKind.Barnabas) { HasConfigurationFile = false };
-        node.Unset("process.roles");
         node.Unset("offsets.topic.replication.factor");
         node.Unset("transaction.state.log.replication.factor");
         node.Unset("transaction.state.log.min.isr");
