@@ -2,7 +2,7 @@
 # Builds the release that version.txt names into artifacts/release: NuGet packages with the tool, archives with checksums,
 # a chart, and an image for amd64 and arm64. It publishes nothing; push.sh does. Needs Linux, the SDK, gcc, zip, Helm and buildah.
 # Of the native archives it builds this machine's, and adds those that other systems have put into artifacts/native.
-# The message of the release's annotated tag becomes notes.md, and the release notes of the packages.
+# The release's section of CHANGELOG.md becomes notes.md, and the release notes of the packages.
 #
 # Usage: packaging/release.sh [--base IMAGE] [REGISTRY]
 #
@@ -32,10 +32,12 @@ version=$(<version.txt)
 if [[ ${GITHUB_REF_TYPE:-} == tag && $GITHUB_REF_NAME != "v$version" ]]; then
     fail "The tag is $GITHUB_REF_NAME, but version.txt has $version. Correct one of them."
 fi
-notes=$(packaging/release-notes.sh)
 for program in dotnet gcc zip helm buildah; do
     command -v $program >/dev/null || fail "A release needs the program $program."
 done
+# The same address as in the packages' READMEs: package-pages.targets.
+address=$(dotnet msbuild src/Barnabas.Client -t:FindRepositoryAddress -getProperty:RepositoryUrl)
+notes=$(packaging/release-notes.sh "$address")
 
 output=$PWD/artifacts/release
 work=$(mktemp -d)

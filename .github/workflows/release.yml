@@ -17,8 +17,19 @@ env:
   DOTNET_NOLOGO: 1
 
 jobs:
+  # First, so that a release without notes fails at once, and not after hours of tests.
+  notes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - run: packaging/release-notes.sh "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" >>"$GITHUB_STEP_SUMMARY"
+
   # Native code is compiled on the system that it is for. If that fails, or the result moves no record, the release lacks that archive.
   native:
+    needs: notes
     continue-on-error: true
     strategy:
       fail-fast: false
@@ -114,6 +125,9 @@ jobs:
       - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 11.0.x
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: dotnet run --project tools/Barnabas.Site
       - uses: actions/upload-pages-artifact@v5
         with:
@@ -130,6 +144,7 @@ jobs:
       tier: native
 
   storm:
+    needs: notes
     uses: ./.github/workflows/tests.yml
     with:
       tier: storm

@@ -6,7 +6,9 @@ namespace Barnabas.Scripts.Tests;
 public sealed class ReleaseNotesTests : IDisposable
 {
     private const int ReachedTheBuild = 42;
-    private const string Annotate = "git tag --annotate --file message v0.5.0";
+    private const string Address = "https://example.com/owner/name";
+    private const string Files = $"{Address}/blob/v0.5.0";
+    private const string Earlier = "## 0.4.0\n\nEarlier notes.\n";
 
     private readonly TemporaryDirectory _clone = new();
 
@@ -24,8 +26,11 @@ public sealed class ReleaseNotesTests : IDisposable
             ScriptedRepository.Script(_clone.Combine("commands", program), "exit 0");
         }
 
-        ScriptedRepository.Script(
-            _clone.Combine("commands", "dotnet"), $"cat artifacts/release/notes.md; exit {ReachedTheBuild}");
+        ScriptedRepository.Script(_clone.Combine("commands", "dotnet"), $"""
+            if [ "$1" = msbuild ]; then echo "$ADDRESS"; exit; fi
+            cat artifacts/release/notes.md
+            exit {ReachedTheBuild}
+            """);
         File.WriteAllText(_clone.Combine("version.txt"), "0.5.0\n");
     }
 
@@ -33,25 +38,48 @@ public sealed class ReleaseNotesTests : IDisposable
 
     [Theory]
     [InlineData("")]
-    [InlineData("\n-----BEGIN PGP SIGNATURE-----\n\nabc def\n-----END PGP SIGNATURE-----")]
-    [InlineData("\n-----BEGIN SSH SIGNATURE-----\nabc def\n-----END SSH SIGNATURE-----")]
-    public async Task Notes_are_the_message_of_the_tag_without_its_signature(string signature)
+    [InlineData(Earlier)]
+    public async Task Notes_are_the_section_of_the_release_with_its_breaking_changes(string below)
     {
-        string notes = "Use `a;b` with $HOME,\nor 100% of \\n *.\n\n" + ListOfWords(150 - 8);
+        string notes = $"""
+            Use `a;b` with $HOME,
+            or 100% of \n *.
 
-        CommandResult result = await ReleaseAsync("tag", Annotate, notes + signature);
+            {ListOfWords(150 - 8)}
+
+            ### Breaking changes
+
+            ```sh
+            ## A comment, and no heading.
+            ```
+            {ListOfWords(200)}
+            """;
+
+        CommandResult result = await ReleaseAsync("tag", $"## 0.5.0.1\n\nOthers.\n\n## 0.5.0\n\n{notes}\n\n{below}");
 
         Assert.Equal((ReachedTheBuild, notes), (result.ExitCode, result.Output));
     }
 
     [Theory]
-    [InlineData("tag", "git tag v0.5.0", 0, "The tag v0.5.0 is not annotated")]
-    [InlineData("tag", Annotate, 0, "The tag v0.5.0 has no release notes.")]
-    [InlineData("tag", Annotate, 151, "have 151 words.")]
-    [InlineData("branch", Annotate, 151, "have 151 words.")]
-    public async Task Missing_or_long_notes_are_refused_before_the_build(string type, string tag, int words, string reason)
+    [InlineData(Address, "[a](docs/a.md#b), [`c`\nd](e)", $"[a]({Files}/docs/a.md#b), [`c`\nd]({Files}/e)")]
+    [InlineData(Address, "See [*](#040).", $"See [*]({Files}/CHANGELOG.md#040).")]
+    [InlineData(Address, "[a](https://example.org/b) `c[0](d)`", "[a](https://example.org/b) `c[0](d)`")]
+    [InlineData("", "See [the steps](docs/a.md).", "See the steps (`docs/a.md` in the repository).")]
+    public async Task Links_work_outside_the_repository(string address, string text, string expected)
     {
-        CommandResult result = await ReleaseAsync(type, tag, ListOfWords(words));
+        CommandResult result = await ReleaseAsync("tag", $"## 0.5.0\n{text}\n", address);
+
+        Assert.Equal((ReachedTheBuild, expected), (result.ExitCode, result.Output));
+    }
+
+    [Theory]
+    [InlineData("tag", "## 0.6.0", 1, "has no section for 0.5.0.")]
+    [InlineData("tag", "## 0.5.0", 0, "0.5.0 has no opening text.")]
+    [InlineData("tag", "## 0.5.0", 151, "has 151 words.")]
+    [InlineData("branch", "## 0.5.0", 151, "has 151 words.")]
+    public async Task Missing_or_long_notes_are_refused_before_the_build(string type, string heading, int words, string reason)
+    {
+        CommandResult result = await ReleaseAsync(type, $"{heading}\n\n{ListOfWords(words)}\n\n### Breaking changes\n\nNone.\n");
 
         Assert.Equal(1, result.ExitCode);
         Assert.Contains(reason, result.Errors);
@@ -59,37 +87,39 @@ public sealed class ReleaseNotesTests : IDisposable
         Assert.False(Directory.Exists(_clone.Combine("artifacts")));
     }
 
-    [Theory]
-    [InlineData("true")]
-    [InlineData("rm -rf .git")]
-    public async Task Rehearsal_needs_no_tag_and_no_git(string preparation)
+    [Fact]
+    public async Task Rehearsal_needs_no_section()
     {
-        CommandResult result = await ReleaseAsync("", preparation, "");
+        CommandResult result = await ReleaseAsync("", Earlier);
 
         Assert.Equal((ReachedTheBuild, "Barnabas 0.5.0."), (result.ExitCode, result.Output));
     }
 
+    [Fact]
+    public async Task Newest_section_of_our_changelog_can_be_released()
+    {
+        string changelog = Repository.Read("CHANGELOG.md");
+        string heading = changelog.Split('\n').First(static line => line.StartsWith("## ", StringComparison.Ordinal));
+
+        CommandResult result = await ReleaseAsync("tag", changelog.Replace(heading, "## 0.5.0"));
+
+        Assert.True(result.ExitCode == ReachedTheBuild, result.Errors);
+        Assert.DoesNotMatch(@"\]\((?!https?://)", result.Output);
+    }
+
     private static string ListOfWords(int count) => string.Join('\n', Enumerable.Repeat("- word", count));
 
-    private async Task<CommandResult> ReleaseAsync(string refType, string preparation, string message)
+    private async Task<CommandResult> ReleaseAsync(string refType, string changelog, string address = Address)
     {
-        await File.WriteAllTextAsync(_clone.Combine("message"), message + "\n");
-        string script = $"""
-            git init --quiet
-            git config user.name test
-            git config user.email test@localhost
-            git commit --quiet --allow-empty --message 'The subject of a commit'
-            {preparation}
-            packaging/release.sh
-            """;
-        ProcessStartInfo start = new("bash", ["-e", "-c", script])
+        await File.WriteAllTextAsync(_clone.Combine("CHANGELOG.md"), $"# Changelog\n\n{changelog}");
+        ProcessStartInfo start = new("bash", ["packaging/release.sh"])
         {
             WorkingDirectory = _clone.Path,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
         start.Environment["PATH"] = $"{_clone.Combine("commands")}:{start.Environment["PATH"]}";
-        start.Environment["GIT_CONFIG_GLOBAL"] = "/dev/null";
+        start.Environment["ADDRESS"] = address;
         start.Environment["GITHUB_REF_TYPE"] = refType;
         start.Environment["GITHUB_REF_NAME"] = "v0.5.0";
         using Process process = ScriptProcess.Start(start);

@@ -9,6 +9,7 @@ public sealed class ManualTests : IDisposable
     public ManualTests()
     {
         Write("README.md", "# Home");
+        Write("CHANGELOG.md", "# Changelog");
         Write("docs/README.md", "# Index");
         Write("docs/operate/disks.md", "# Disks");
         Write("samples/README.md", "# Samples");
@@ -38,6 +39,10 @@ public sealed class ManualTests : IDisposable
     [Fact]
     public void Without_a_remote_a_link_to_a_source_file_becomes_its_text() =>
         Assert.Equal("See the `Log` class.", OnSite("See [the `Log` class](../../src/Log.cs).", sourceUrl: null));
+
+    [Fact]
+    public void The_changelog_is_a_page_even_if_nothing_links_to_it() =>
+        Assert.Equal("Changelog", new Manual(new Checkout(_root.Path, "debug", Source))["CHANGELOG.md"].Title);
 
     [Fact]
     public void A_dead_link_stops_the_build_and_is_named()

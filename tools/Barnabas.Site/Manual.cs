@@ -1,6 +1,6 @@
 namespace Barnabas.Site;
 
-/// <summary>The pages of the site: the README, everything in docs, and each page that those lead to.</summary>
+/// <summary>The pages of the site: the README, the changelog, everything in docs, and each page that those lead to.</summary>
 internal sealed class Manual
 {
     private readonly Checkout _checkout;
@@ -9,7 +9,7 @@ internal sealed class Manual
     public Manual(Checkout checkout)
     {
         _checkout = checkout;
-        foreach (string path in checkout.Files("docs", "*.md").Append("README.md"))
+        foreach (string path in checkout.Files("docs", "*.md").Concat(["README.md", "CHANGELOG.md"]))
         {
             Add(path);
         }

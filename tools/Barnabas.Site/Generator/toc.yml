@@ -4,5 +4,7 @@
 - name: .NET API
   href: api/
   topicHref: api/index.md
+- name: Changelog
+  href: CHANGELOG.md
 - name: Contribute
   href: CONTRIBUTING.md
