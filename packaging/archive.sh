@@ -37,12 +37,12 @@ rids=${rids:-linux-x64 linux-arm64 linux-musl-x64 win-x64 osx-arm64}
 command -v dotnet >/dev/null || fail "The .NET 11 SDK is needed: https://dotnet.microsoft.com/download"
 if [[ $rids == *win-* ]]; then command -v zip >/dev/null || fail "The archive for Windows needs the program zip."; fi
 
-# runtime_packs RID NUGET_PACKAGES: such as microsoft.netcore.app.runtime.linux-x64/10.0.12.
+# runtime_packs RID NUGET_PACKAGES: such as microsoft.netcore.app.runtime.linux-x64/11.0.0.
 runtime_packs() {
     local pack
     if $native; then
         for pack in microsoft.netcore.app.runtime.nativeaot microsoft.aspnetcore.app.runtime; do
-            (cd "$2" && printf '%s\n' "$pack.$1"/10.* | tail -n 1)
+            (cd "$2" && printf '%s\n' "$pack.$1"/11.* | tail -n 1)
         done
     else
         sed -n 's/.*"runtimepack\.\([^"]*\/[^"]*\)".*/\1/p' "$1/libs/barnabas.deps.json" | tr '[:upper:]' '[:lower:]' | sort -u

@@ -42,6 +42,6 @@ exit /b %errorlevel%
 
 rem The executable finds .NET only in the system's default place, or through DOTNET_ROOT. Scoop and dotnet-install.ps1 put it elsewhere.
 :find_runtime
-if exist "%DOTNET_ROOT%\shared\Microsoft.NETCore.App\1?.*" exit /b 0
+for /l %%V in (11,1,30) do if exist "%DOTNET_ROOT%\shared\Microsoft.NETCore.App\%%V.*" exit /b 0
 for /f "tokens=2 delims=[]" %%I in ('dotnet --list-runtimes 2^>nul') do if exist "%%I\..\..\host\fxr" set "DOTNET_ROOT=%%I\..\.."
 exit /b 0

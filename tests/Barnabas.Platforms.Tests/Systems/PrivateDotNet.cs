@@ -3,34 +3,36 @@ using System.Runtime.InteropServices;
 
 namespace Barnabas.Platforms.Tests.Systems;
 
-/// <summary>An installation of only the next major release of .NET, made from NuGet's runtime packs. The path has just a wrapper of it, as with Homebrew.</summary>
-internal sealed class NextDotNet
+/// <summary>An installation of .NET in a private directory, made from NuGet's runtime packs. The path has just a wrapper of it, as with Homebrew.</summary>
+internal sealed class PrivateDotNet
 {
     private static readonly Dictionary<string, string?> FromProject =
-        typeof(NextDotNet).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().ToDictionary(static pair => pair.Key, static pair => pair.Value);
+        typeof(PrivateDotNet).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().ToDictionary(static pair => pair.Key, static pair => pair.Value);
 
-    public NextDotNet(string directory)
+    public PrivateDotNet(string directory)
     {
         Assert.SkipUnless(RuntimeInformation.OSArchitecture == Architecture.X64, "This machine is not x64.");
-        string root = Path.Combine(directory, "libexec");
-        Install(root, "Microsoft.NETCore.App");
-        Install(root, "Microsoft.AspNetCore.App");
-        Copy(Path.Combine(root, "shared", "Microsoft.NETCore.App", Version, "libhostfxr.so"), Path.Combine(root, "host", "fxr", Version));
+        Root = Path.Combine(directory, "libexec");
+        Install(Root, "Microsoft.NETCore.App");
+        Install(Root, "Microsoft.AspNetCore.App");
+        Copy(Path.Combine(Root, "shared", "Microsoft.NETCore.App", Version, "libhostfxr.so"), Path.Combine(Root, "host", "fxr", Version));
 
         // The packs lack this launcher, which only loads the library above.
-        Copy(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet"), root);
+        Copy(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet"), Root);
 
         Wrapper = Path.Combine(Directory.CreateDirectory(Path.Combine(directory, "bin")).FullName, "dotnet");
-        File.WriteAllText(Wrapper, $"#!/bin/sh\nexec '{root}/dotnet' \"$@\"\n");
+        File.WriteAllText(Wrapper, $"#!/bin/sh\nexec '{Root}/dotnet' \"$@\"\n");
         if (!OperatingSystem.IsWindows())
         {
             File.SetUnixFileMode(Wrapper, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         }
     }
 
-    public static string Version => FromProject["NextDotNet"]!;
+    public string Root { get; }
 
     public string Wrapper { get; }
+
+    private static string Version => FromProject["PrivateDotNet"]!;
 
     private static void Install(string root, string framework)
     {

@@ -2,8 +2,8 @@ using Barnabas.Platforms.Tests.Systems;
 
 namespace Barnabas.Platforms.Tests;
 
-/// <summary>The executable on a machine behind a proxy, which has only the next major release of .NET.</summary>
-public sealed class NextDotNetTests
+/// <summary>The executable on a machine behind a proxy, whose .NET is in a private directory and has no SDK.</summary>
+public sealed class PrivateDotNetTests
 {
     [Theory]
     [InlineData("through its script")]
@@ -11,7 +11,7 @@ public sealed class NextDotNetTests
     public async Task Broker_serves_records_the_console_and_the_registry(string way)
     {
         using var home = new TemporaryDirectory();
-        var dotnet = new NextDotNet(home.Combine("dotnet"));
+        var dotnet = new PrivateDotNet(home.Combine("dotnet"));
         string libs = Directory.CreateSymbolicLink(home.Combine("libs"), Path.GetDirectoryName(BrokerProcess.Executable())!).FullName;
         (await Tool.RunAsync("cp", ["-R", Path.Combine(Repository.Root, "bin"), home.Path])).Succeeded();
         string[] program = way == "through its script" ? [home.Combine("bin/barnabas")] : [dotnet.Wrapper, Path.Combine(libs, "barnabas.dll")];
@@ -25,7 +25,7 @@ public sealed class NextDotNetTests
         await broker.StartAsync();
 
         await WebConsole.AssertServesAsync(broker, port);
-        Assert.Contains($"/Microsoft.NETCore.App/{NextDotNet.Version}/", await File.ReadAllTextAsync($"/proc/{broker.Pid}/maps"));
+        Assert.Contains($"{dotnet.Root}/shared/Microsoft.NETCore.App/", await File.ReadAllTextAsync($"/proc/{broker.Pid}/maps"));
 
         await File.WriteAllTextAsync(home.Combine("greeting.avsc"), """{"type":"record","name":"Greeting","fields":[{"name":"text","type":"string"}]}""");
         await RunAsync(["schemas", "register", "--url", $"http://localhost:{port}", "--subject", "listed-value", "--file", home.Combine("greeting.avsc")]);
