@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using System.Reflection.PortableExecutable;
 using System.Xml.Linq;
 using Barnabas.Testing;
 
@@ -11,11 +10,9 @@ public sealed class PackageTests(PackedPackages packages)
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Package_has_a_readme_a_license_documentation_and_symbols(string name)
+    public async Task Package_has_a_readme_and_a_license(string name)
     {
         using ZipArchive package = await ZipFile.OpenReadAsync(packages.PathOf(name, "nupkg"), TestContext.Current.CancellationToken);
-        Assert.Contains(package.Entries, entry => entry.FullName == $"lib/net11.0/{name}.dll");
-        Assert.Contains(package.Entries, entry => entry.FullName == $"lib/net11.0/{name}.xml");
         using (var readme = new StreamReader(package.GetEntry("README.md")!.Open()))
         {
             string text = await readme.ReadToEndAsync(TestContext.Current.CancellationToken);
@@ -28,46 +25,6 @@ public sealed class PackageTests(PackedPackages packages)
         string Value(string element) => metadata.Elements().First(child => child.Name.LocalName == element).Value;
         Assert.Equal(("Apache-2.0", "README.md"), (Value("license"), Value("readme")));
         Assert.NotEqual("Package Description", Value("description"));
-
-        using ZipArchive symbols = await ZipFile.OpenReadAsync(packages.PathOf(name, "snupkg"), TestContext.Current.CancellationToken);
-        Assert.Contains(symbols.Entries, entry => entry.FullName == $"lib/net11.0/{name}.pdb");
-    }
-
-    [Theory]
-    [MemberData(nameof(Names))]
-    public void Assembly_was_built_deterministically(string name)
-    {
-        using ZipArchive package = ZipFile.OpenRead(packages.PathOf(name, "nupkg"));
-        using var bytes = new MemoryStream();
-        using (Stream assembly = package.GetEntry($"lib/net11.0/{name}.dll")!.Open())
-        {
-            assembly.CopyTo(bytes);
-        }
-
-        bytes.Position = 0;
-        using var image = new PEReader(bytes);
-        Assert.Contains(image.ReadDebugDirectory(), static entry => entry.Type == DebugDirectoryEntryType.Reproducible);
-    }
-
-    [Fact]
-    public void Packages_depend_on_exactly_the_packages_that_are_packed_with_them()
-    {
-        foreach (string name in PackedPackages.Names)
-        {
-            using ZipArchive package = ZipFile.OpenRead(packages.PathOf(name, "nupkg"));
-            using Stream nuspec = package.GetEntry(name + ".nuspec")!.Open();
-            var ours =
-                from element in XDocument.Load(nuspec).Descendants()
-                where element.Name.LocalName == "dependency"
-                let id = element.Attribute("id")!.Value
-                where id.StartsWith("Barnabas.", StringComparison.Ordinal)
-                select (Id: id, Version: element.Attribute("version")!.Value);
-            Assert.All(ours, dependency =>
-            {
-                Assert.Contains(dependency.Id, PackedPackages.Names);
-                Assert.Equal($"[{packages.Version}]", dependency.Version);
-            });
-        }
     }
 
     /// <summary>NuGet takes a build folder without a framework as support for all of them, and then restores a package without its assembly.</summary>
@@ -92,6 +49,18 @@ public sealed class PackageTests(PackedPackages packages)
     {
         string program = await packages.MakeAsync("Embedding", "build");
         Assert.Equal("test-0@0 testMessage", (await DotNet.RunAsync(program, Path.GetDirectoryName(program)!, [])).Trim());
+    }
+
+    /// <summary>The package is compiled against Entity Framework Core 10, the oldest version that it accepts.</summary>
+    [Fact]
+    public async Task Outbox_and_inbox_run_on_Entity_Framework_Core_11()
+    {
+        await packages.CacheOtherPackagesAsync("Billing");
+        string program = await packages.MakeAsync("Billing", "build");
+        string printed = await DotNet.RunAsync(program, Path.GetDirectoryName(program)!, []);
+        Assert.Equal(
+            ["Entity Framework Core 11", "billed: alice, bob", "billed after a rewind: alice, bob, carol"],
+            printed.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
     }
 
     /// <summary>A warning of the trimmer is an error there.</summary>

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Barnabas.Tests.Processes;
 
 namespace Barnabas.Packages.Tests;
 
@@ -6,20 +7,20 @@ namespace Barnabas.Packages.Tests;
 public sealed class ToolPackageTests(PackedPackages packages)
 {
     [Fact]
-    public async Task Installed_tool_runs_outside_of_the_repository()
+    public async Task Installed_tool_starts_a_broker_that_kcat_writes_to_and_reads_from()
     {
-        string directory = Directory.CreateTempSubdirectory("barnabas-tool-").FullName;
-        try
-        {
-            await DotNet.RunAsync(directory, "tool", "install", "barnabas", "--tool-path", directory, "--source", packages.Feed, "--version", packages.Version);
-            string tool = Path.Combine(directory, OperatingSystem.IsWindows() ? "barnabas.exe" : "barnabas");
-            Assert.Contains("server start [<config>]", await DotNet.RunAsync(tool, directory, ["server", "start", "--help"]));
-            Assert.Contains("--bootstrap-server", await DotNet.RunAsync(tool, directory, ["topics", "--help"]));
-        }
-        finally
-        {
-            Directory.Delete(directory, recursive: true);
-        }
+        using var directory = new TemporaryDirectory();
+        await DotNet.RunAsync(
+            directory.Path, "tool", "install", "barnabas", "--tool-path", directory.Path, "--source", packages.Feed, "--version", packages.Version);
+        string tool = directory.Combine(OperatingSystem.IsWindows() ? "barnabas.exe" : "barnabas");
+        Assert.Contains("server start [<config>]", await DotNet.RunAsync(tool, directory.Path, ["server", "start", "--help"]));
+
+        await using var broker = new BrokerProcess(BrokerKind.Barnabas) { Command = [tool] };
+        await broker.StartAsync();
+        await DotNet.RunAsync(tool, directory.Path, ["topics", "create", "orders", "--bootstrap-server", broker.Bootstrap]);
+        (await Tool.KcatAsync(broker.Bootstrap, "-P -t orders -p 0", "a book\na pen\n")).Succeeded();
+
+        Assert.Equal(["a book", "a pen"], (await Tool.KcatAsync(broker.Bootstrap, "-C -t orders -p 0 -e -q")).Succeeded().Lines);
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class VersionTests : IDisposable
         string[] copied =
         [
             "Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json",
-            "packaging/newest-change.sh", "packaging/package-pages.targets",
+            "packaging/contained-projects.targets", "packaging/newest-change.sh", "packaging/package-pages.targets",
         ];
         foreach (string file in copied)
         {

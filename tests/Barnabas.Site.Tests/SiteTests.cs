@@ -76,10 +76,8 @@ public sealed class SiteTests(ServedSite site) : IClassFixture<ServedSite>
         Assert.Null(pages["docs/design/storage.html"].QuerySelector("[data-pagefind-body]"));
         Assert.Contains("api/Barnabas.Protocol.Errors.ErrorCode.html", pages.Keys);
         Assert.DoesNotContain("api/Barnabas.Protocol.Messages.FetchRequest.html", pages.Keys);
-        Assert.DoesNotContain(
-            pages,
-            static page => page.Key.StartsWith("api/", StringComparison.Ordinal)
-                && page.Value.Body!.TextContent.Contains("BARNABAS001", StringComparison.Ordinal));
+        Assert.Contains("api/Barnabas.Broker.KafkaBroker.html", pages.Keys);
+        Assert.DoesNotContain(pages.Keys, static page => page.StartsWith("api/Barnabas.Broker.Requests.", StringComparison.Ordinal));
     }
 
     private static Dictionary<string, IHtmlDocument> Pages() =>

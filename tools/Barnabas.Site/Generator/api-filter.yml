@@ -1,16 +1,12 @@
 # The types that are meant for users. The first rule that matches decides.
-# DocFX itself leaves out what is hidden from completion, which includes the types that src/InternalUse.cs marks.
 apiRules:
-  # Of the assemblies below the packages that users install, only these types.
+  # Of the package Barnabas.Protocol, only these types. The others are Kafka's messages and their parts.
   - include:
       type: Type
       uidRegex: ^Barnabas\.(Protocol\.(Apis\.ApiKey|Configuration\.JavaProperties|Errors\.ErrorCode(Extensions)?|Records\.CompressionCodec)|Network\.Serving\.SecurityProtocol)$
-  - include:
-      type: Type
-      uidRegex: ^Barnabas\.Broker\.(KafkaBroker|Lifecycle\.(BrokerOptions|BrokerStartException)|Configuration\.(BrokerConfiguration|ConfigurationException))$
   - exclude:
       type: Type
-      uidRegex: ^Barnabas\.(Broker|Network|Protocol)\.
+      uidRegex: ^Barnabas\.(Network|Protocol)\.
   # What the compiler adds to every record.
   - exclude:
       type: Member
