@@ -69,6 +69,25 @@ public sealed class VersionTests : IDisposable
         Assert.Equal("0.4.20270102.509", FileVersionInfo.GetVersionInfo(Path.Combine(_root, "package", "lib", "net11.0", "Library.dll")).ProductVersion);
     }
 
+    /// <summary>Network references the project of its package, and the filter does not name it.</summary>
+    [Fact]
+    public async Task Contained_library_is_built_and_shows_the_version_of_its_package()
+    {
+        const string Protocol = "src/Barnabas.Protocol/Barnabas.Protocol.csproj", Network = "src/Barnabas.Network/Barnabas.Network.csproj";
+        const string Client = "src/Barnabas.Client.Some/Barnabas.Client.Some.csproj";
+        WriteProduct(Protocol, isPackable: true, "");
+        WriteProduct(Network, isPackable: false, $"../../{Protocol}");
+        WriteProduct(Client, isPackable: true, $"../../{Protocol};../../{Network}");
+        Write("All.slnx", $"""<Solution><Project Path="{Protocol}" /><Project Path="{Network}" /><Project Path="{Client}" /></Solution>""");
+        Write("Packages.slnf", $$"""{ "solution": { "path": "All.slnx", "projects": ["{{Protocol}}", "{{Client}}"] } }""");
+
+        await DotNet.RunAsync(_root, "pack", "Packages.slnf", "--output", "feed", "-warnaserror", "-p:PackageVersion=0.4.1");
+
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(_root, "feed", "Barnabas.Protocol.0.4.1.nupkg"), Path.Combine(_root, "package"));
+        Assert.Equal("0.4.1", FileVersionInfo.GetVersionInfo(Path.Combine(_root, "package/lib/net11.0/Barnabas.Network.dll")).ProductVersion);
+        Assert.Equal(["release"], Directory.GetDirectories(Path.Combine(_root, "artifacts/bin/Barnabas.Network")).Select(Path.GetFileName));
+    }
+
     [Fact]
     public async Task Executable_has_the_version_of_its_package_without_being_packed()
     {
@@ -83,6 +102,21 @@ public sealed class VersionTests : IDisposable
 
     private async Task<string> VersionAsync(bool isRelease = false) => (await DotNet.RunAsync(
         _root, "msbuild", "src/Some", "-t:SetPackageVersion", "-getProperty:PackageVersion", $"-p:IsBarnabasRelease={isRelease}")).Trim();
+
+    private void WriteProduct(string project, bool isPackable, string references)
+    {
+        Write($"{Path.GetDirectoryName(project)}/README.md", "# Some");
+        Write(project, $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><IsPackable>{isPackable}</IsPackable><References>{references}</References></PropertyGroup>
+              <ItemGroup>
+                <PackageReference Remove="@(PackageReference)" />
+                <AdditionalFiles Remove="@(AdditionalFiles)" />
+                <ProjectReference Include="$(References)" />
+              </ItemGroup>
+            </Project>
+            """);
+    }
 
     private void Change(string file, DateTime time)
     {
