@@ -1,7 +1,8 @@
 using System.Globalization;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tiering.Cache;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;

@@ -46,10 +46,10 @@ public sealed class KafkaBroker : IAsyncDisposable
     public string ClusterId => _parts.Node.Identity.ClusterId;
 
     /// <summary>The APIs of the client listeners, as listed by ApiVersions.</summary>
-    public HandlerTable Apis => _parts.Handlers.Broker;
+    internal HandlerTable Apis => _parts.Handlers.Broker;
 
     /// <summary>The APIs of the controller listeners.</summary>
-    public HandlerTable ControllerApis => _parts.Handlers.Controller;
+    internal HandlerTable ControllerApis => _parts.Handlers.Controller;
 
     /// <summary>
     /// Fails when the broker cannot continue: the metadata log or the last log directory has failed, or another process has taken its id. The owner must then stop
@@ -95,7 +95,7 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     internal BrokerSasl Sasl => _parts.List.Parts.OfType<AuthenticationPart>().Single().Sasl;
 
-    internal Storage.LogManager Logs => _parts.List.Parts.OfType<LogDirs.StoragePart>().Single().Logs;
+    internal Storage.Management.LogManager Logs => _parts.List.Parts.OfType<LogDirs.StoragePart>().Single().Logs;
 
     internal LeaderLease Lease => _parts.List.Parts.OfType<Replication.ReplicationPart>().Single().Lease;
 
@@ -128,7 +128,7 @@ public sealed class KafkaBroker : IAsyncDisposable
     }
 
     /// <summary>Serves a connection that did not come through a socket, as if the first listener had accepted it. Takes ownership of the transport.</summary>
-    public void Serve(Transport transport) => _parts.Server.Serve(_parts.Server.Endpoints[0], transport);
+    internal void Serve(Transport transport) => _parts.Server.Serve(_parts.Server.Endpoints[0], transport);
 
     /// <summary>Closes all connections, or those of one client id, at once, and returns their number. The clients may connect again.</summary>
     public int Disconnect(string? clientId = null) => _parts.Server.Disconnect(

@@ -1,11 +1,9 @@
 using System.Buffers;
-using System.ComponentModel;
 
 namespace Barnabas.Metadata;
 
 /// <summary>Kafka's rules for topic names. Stateless.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class TopicName
+internal static class TopicName
 {
     public const string ConsumerOffsets = "__consumer_offsets";
     public const string TransactionState = "__transaction_state";

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Barnabas.Raft;
 
 /// <summary>
 /// The metadata log, a snapshot or the quorum state is damaged or cannot be written. The node must stop, because its responses could be wrong.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RaftStorageException : Exception
+internal sealed class RaftStorageException : Exception
 {
     public RaftStorageException(string message)
         : base(message)

@@ -1,8 +1,8 @@
 using System.Buffers;
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
@@ -10,6 +10,7 @@ using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Loading;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Producers;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage;
@@ -19,8 +20,7 @@ namespace Barnabas.Storage;
 /// lock, which is never held during a sync. Reads take none and see the offsets and segments that were last published. While the disk is full,
 /// appends fail. Any other disk failure takes the log offline (<see cref="IsFailed"/>) and is reported to the storage context.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PartitionLog
+internal sealed class PartitionLog
 {
     private readonly LogState _state;
     private readonly LogWriter _writer;

@@ -31,7 +31,7 @@ using Barnabas.Tools.Watching;
 namespace Barnabas.Tools;
 
 /// <summary>The tools by name. Only the requested one is created, to keep the start of the process fast. Stateless.</summary>
-public static class ToolCatalog
+internal static class ToolCatalog
 {
     /// <summary>All names, in the order in which they are listed.</summary>
     public static IReadOnlyList<string> Names { get; } =

@@ -11,14 +11,24 @@ public sealed partial class FolderOrderTests
     /// <summary>How the page names the files that are in no folder.</summary>
     private const string Root = ".";
 
-    private const string Compatibility = "Compatibility";
-
     public static TheoryData<string> Assemblies() => ["Broker", "Client", "Storage"];
 
     [Theory]
     [MemberData(nameof(Assemblies))]
     public void The_order_lists_each_folder_once(string name) =>
         Assert.Equal(FilesOf(name).Select(file => file.Folder).Distinct().Order(StringComparer.Ordinal), OrderOf(name).Order(StringComparer.Ordinal));
+
+    /// <summary>A logger is named after its type, so the name leads to the file. Public types keep the namespace that users know.</summary>
+    [Theory]
+    [InlineData("Broker")]
+    [InlineData("Storage")]
+    public void A_file_without_a_public_type_has_the_namespace_of_its_folder(string name) => Assert.Empty(
+        from file in FilesOf(name)
+        let source = Repository.Read(file.Path)
+        let folders = file.Path.Split('/')[2..^1].Skip(name == "Broker" && file.Folder.Contains('/') ? 1 : 0)
+        where !source.Contains("\npublic ", StringComparison.Ordinal)
+        where Namespace().Match(source).Groups[1].Value != string.Join('.', folders.Prepend($"Barnabas.{name}"))
+        select file.Path);
 
     /// <summary>So the parents have an order too.</summary>
     [Fact]
@@ -64,14 +74,14 @@ public sealed partial class FolderOrderTests
     /// <summary>The top-level types of the compiler and of source generators have other namespaces, or names that C# does not allow.</summary>
     private static bool IsHandWritten(TypeDefinition type) => type.Namespace.StartsWith("Barnabas.", StringComparison.Ordinal) && !type.Name.Contains('<');
 
-    /// <summary>Reads the sources, because a released type keeps its namespace when its file moves. A part in Compatibility counts as its class.</summary>
+    /// <summary>Reads the sources, because a public type keeps its namespace when its file moves.</summary>
     private static Dictionary<string, string> FoldersOfTypes(string name) => FilesOf(name).SelectMany(static file =>
     {
         string source = Repository.Read(file.Path);
         string space = Namespace().Match(source).Groups[1].Value;
         return Declaration().Matches(source).Select(type => ($"{space}.{type.Groups["name"].Value}", file.Folder));
     }).GroupBy(static type => type.Item1, static type => type.Item2)
-        .ToDictionary(static type => type.Key, static folders => folders.Distinct().SingleOrDefault(static folder => folder != Compatibility, Compatibility));
+        .ToDictionary(static type => type.Key, static folders => folders.Distinct().Single());
 
     private static IEnumerable<(string Path, string Folder)> FilesOf(string name)
     {

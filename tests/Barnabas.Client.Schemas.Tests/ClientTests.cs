@@ -170,9 +170,10 @@ public sealed class ClientTests(ClientTests.Cluster cluster) : IClassFixture<Cli
     {
         var handled = Channel.CreateUnbounded<Order?>();
         var builder = Builder("Kafka:schema.registry.url");
-        builder.Services.AddSingleton(handled).AddKafkaConsumerService<Batches, string, Order?>(
+        builder.Services.AddSingleton(handled).AddKafkaConsumerService<string, Order?>(
             Service(), options =>
-                options with { GroupId = _topic, AutoOffsetReset = AutoOffsetReset.Earliest, ValueDeserializer = Deserializers.Avro<Order>() });
+                options with { GroupId = _topic, AutoOffsetReset = AutoOffsetReset.Earliest, ValueDeserializer = Deserializers.Avro<Order>() })
+            .HandleBatches<Batches>();
         using IHost host = builder.Build();
         await host.Services.GetRequiredService<IKafkaProducer<string, Order?>>().SendAsync(new(_topic, "a", Ann));
 
@@ -249,7 +250,7 @@ public sealed class ClientTests(ClientTests.Cluster cluster) : IClassFixture<Cli
         public ValueTask DisposeAsync() => Kafka.DisposeAsync();
     }
 
-    private sealed class Batches(Channel<Order?> handled) : IRecordHandler<string, Order?>
+    private sealed class Batches(Channel<Order?> handled) : IBatchHandler<string, Order?>
     {
         public Task HandleAsync(ConsumerRecords<string, Order?> records, CancellationToken cancellation) =>
             handled.Writer.WriteAsync(records.First().Value, cancellation).AsTask();

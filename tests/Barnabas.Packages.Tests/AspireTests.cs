@@ -81,7 +81,7 @@ public sealed class AspireTests(PackedPackages packages)
     public void What_the_package_offered_it_still_offers()
     {
         PublicApi today = PublicApi.Of(typeof(BarnabasBuilderExtensions).Assembly);
-        Released.Compare("api/Barnabas.Aspire.Hosting.txt", today.ToString(), released => ApiBreaks.Between(PublicApi.Parse(released), today));
+        Released.Compare("aspire-api.txt", today.ToString(), released => ApiBreaks.Between(PublicApi.Parse(released), today));
     }
 
     /// <summary>The tests of the other pages have no Aspire, so this example is compiled with the AppHost.</summary>

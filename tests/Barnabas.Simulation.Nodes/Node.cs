@@ -13,7 +13,9 @@ using Barnabas.Simulation.Nodes.Disks;
 using Barnabas.Simulation.Nodes.Tiering;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Simulation.Nodes;

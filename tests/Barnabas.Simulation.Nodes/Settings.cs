@@ -2,7 +2,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Simulation.Nodes.Groups;
 using Barnabas.Simulation.Nodes.Transactions;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Simulation.Nodes;

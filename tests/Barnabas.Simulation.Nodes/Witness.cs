@@ -1,5 +1,5 @@
 using Barnabas.Broker;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Simulation.Nodes.Disks;
 using Barnabas.Simulation.Nodes.Records;

@@ -2,7 +2,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Simulation.Replication;
 

@@ -1,7 +1,7 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 
 namespace Barnabas.Simulation.Replication;
 

@@ -1,5 +1,4 @@
 using Barnabas.Broker.Fetching;
-using Barnabas.Broker.Offsets;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Requests;
@@ -9,7 +8,8 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Simulation.Replication;
@@ -32,7 +32,7 @@ internal sealed class RequestHandlers
         (_broker, _cluster, _table, _storage) = (broker, cluster, table, storage);
 
         // With few slots, abandoned sessions soon leave no room for new ones.
-        var sessions = new FetchSessionCache(random.Next(4) == 0 ? 3 : 1000, storage.Time, random);
+        var sessions = new FetchSessionCache(random.Next(4) == 0 ? 3 : 1000, MemoryBudget.Unlimited(), storage.Time, random);
         var throttle = new ReplicationThrottle(new(samples: 11, sampleMs: 1000), storage.Time);
         var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
         _fetch = new(new(table), sessions, converter, new(broker.ActiveEpochOf), throttle, new(() => broker.Image), int.MaxValue, storage.Time);
@@ -121,7 +121,7 @@ internal sealed class RequestHandlers
         {
             using var body = new MessageWriter();
             request.Encode(body, handler.HighestVersion);
-            var context = new RequestContext(handler.Key, handler.HighestVersion, 1, "simulation", new("PLAINTEXT", null)) { Threads = _storage.Threads };
+            var context = new RequestContext(handler.Key, handler.HighestVersion, 1, "simulation", new("PLAINTEXT", null), origin: null, _storage.Threads);
             return await handler.HandleAsync(context, body.WrittenMemory.ToArray()).ConfigureAwait(false) as TResponse;
         });
 

@@ -1,8 +1,10 @@
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Simulation.Replication;

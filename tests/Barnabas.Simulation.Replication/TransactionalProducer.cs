@@ -1,7 +1,7 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Simulation.Replication;
 
@@ -42,7 +42,7 @@ internal sealed class TransactionalProducer : Producer
     private void SendBatch()
     {
         byte[] batch = Build(new() { ProducerId = _producerId, ProducerEpoch = _epoch, BaseSequence = _sequence, IsTransactional = true });
-        Send("transactional batch", leader => leader.Append(batch.ToArray()), SendBatch, baseOffset =>
+        Send("transactional batch", leader => leader.AppendAsCoordinator(batch.ToArray(), leader.LeaderEpoch, AppendOrigin.Client), SendBatch, baseOffset =>
         {
             Ledger.OnAcknowledged(baseOffset, Pending, Count);
             Acknowledged++;

@@ -1,5 +1,8 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Logs;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;
@@ -131,7 +134,7 @@ public sealed class AppendTests
     [InlineData(TopicCompression.Gzip, CompressionCodec.None)]
     [InlineData(TopicCompression.Uncompressed, CompressionCodec.Gzip)]
     [InlineData(TopicCompression.Snappy, CompressionCodec.Gzip)]
-    public void Topic_codec_is_applied(TopicCompression topic, CompressionCodec produced)
+    internal void Topic_codec_is_applied(TopicCompression topic, CompressionCodec produced)
     {
         using var fixture = new LogFixture(new LogConfig { CompressionType = topic });
 

@@ -1,4 +1,8 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

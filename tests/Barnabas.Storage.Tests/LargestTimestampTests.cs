@@ -1,3 +1,5 @@
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

@@ -1,6 +1,9 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Tests;
 

@@ -1,4 +1,6 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Tests.Support;
 

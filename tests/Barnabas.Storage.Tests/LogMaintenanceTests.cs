@@ -1,5 +1,9 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;
@@ -135,7 +139,7 @@ public sealed class LogMaintenanceTests : IDisposable
     [InlineData(CleanupPolicy.Delete, true)]
     [InlineData(CleanupPolicy.Delete, false)]
     [InlineData(CleanupPolicy.Compact, true)]
-    public void Gap_between_unflushed_segments_is_cut_off_whatever_the_policy(CleanupPolicy policy, bool hasRecoveryPoint)
+    internal void Gap_between_unflushed_segments_is_cut_off_whatever_the_policy(CleanupPolicy policy, bool hasRecoveryPoint)
     {
         using (LogManager first = Open())
         {
@@ -295,7 +299,7 @@ public sealed class LogMaintenanceTests : IDisposable
     [Theory]
     [InlineData(CleanupPolicy.Delete)]
     [InlineData(CleanupPolicy.Compact)]
-    public void Creating_writing_and_rolling_a_log_wait_for_no_sync(CleanupPolicy policy)
+    internal void Creating_writing_and_rolling_a_log_wait_for_no_sync(CleanupPolicy policy)
     {
         using LogManager manager = Open();
         int before = _disk.Flushes;

@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Tests.Support;
 using FsCheck;
 using FsCheck.Fluent;

@@ -1,5 +1,7 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Tests.Support;
 

@@ -2,7 +2,11 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

@@ -1,4 +1,9 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Logs;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 

@@ -1,5 +1,7 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Logs;
 using Barnabas.Storage.Producers;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 

@@ -1,4 +1,7 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Logs;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 

@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

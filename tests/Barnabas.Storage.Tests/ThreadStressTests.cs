@@ -3,8 +3,12 @@ using System.Collections.Concurrent;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

@@ -1,6 +1,7 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests;

@@ -1,4 +1,7 @@
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Loading;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.WriteBehind;

@@ -5,6 +5,7 @@ using Barnabas.Client.Producing.Accumulating;
 using Barnabas.Client.Producing.Sending;
 using Barnabas.Client.Records;
 using Barnabas.Client.Serialization;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;

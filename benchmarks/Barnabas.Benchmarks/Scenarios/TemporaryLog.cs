@@ -1,4 +1,6 @@
 using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Benchmarks.Scenarios;
 

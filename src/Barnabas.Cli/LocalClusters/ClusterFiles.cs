@@ -5,7 +5,7 @@ using Barnabas.Cli.Storage;
 using Barnabas.Metadata.Records;
 using Barnabas.Raft;
 using Barnabas.Raft.Formatting;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.LocalClusters;

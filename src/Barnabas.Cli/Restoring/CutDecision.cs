@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;

@@ -1,5 +1,5 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Operations.Offsets;
@@ -7,7 +7,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Groups.Verbs;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
-using static Barnabas.Broker.Restoring.RestoreWords;
+using static Barnabas.Cli.Restoring.Backups.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 

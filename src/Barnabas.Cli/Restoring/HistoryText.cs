@@ -1,9 +1,9 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
-using static Barnabas.Broker.Restoring.RestoreWords;
+using static Barnabas.Cli.Restoring.Backups.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 

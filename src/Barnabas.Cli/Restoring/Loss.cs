@@ -1,5 +1,5 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 
 namespace Barnabas.Cli.Restoring;
 

@@ -1,8 +1,8 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Protocol.Copying;
 using Barnabas.Tools.Running;
-using static Barnabas.Broker.Restoring.RestoreWords;
+using static Barnabas.Cli.Restoring.Backups.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 

@@ -2,7 +2,7 @@ using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.LogDirs;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Cli.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Tiering.Claims;

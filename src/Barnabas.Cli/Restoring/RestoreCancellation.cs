@@ -1,4 +1,4 @@
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;

@@ -1,6 +1,6 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Cli.Storage;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Cli.Restoring;

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client.Administration;
 using Barnabas.Operations.Status;
 using Barnabas.Protocol.Apis;

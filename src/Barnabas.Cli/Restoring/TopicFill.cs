@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
@@ -15,7 +15,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.OwnMessages;
 using Barnabas.Protocol.Records;
 using Barnabas.Tools.Running;
-using static Barnabas.Broker.Restoring.RestoreWords;
+using static Barnabas.Cli.Restoring.Backups.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 

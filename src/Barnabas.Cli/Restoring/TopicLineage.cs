@@ -1,4 +1,4 @@
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 
 namespace Barnabas.Cli.Restoring;
 

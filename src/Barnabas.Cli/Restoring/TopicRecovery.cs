@@ -1,11 +1,11 @@
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Copying;
 using Barnabas.Operations.Settings;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
-using static Barnabas.Broker.Restoring.RestoreWords;
+using static Barnabas.Cli.Restoring.Backups.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 

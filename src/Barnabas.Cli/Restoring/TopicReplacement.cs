@@ -1,5 +1,5 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Groups;

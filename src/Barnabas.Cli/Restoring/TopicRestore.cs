@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
 using Barnabas.Storage.Tiering.Layout;

@@ -2,7 +2,7 @@ using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
-using static Barnabas.Broker.Restoring.RestoreWords;
+using static Barnabas.Cli.Restoring.Backups.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 

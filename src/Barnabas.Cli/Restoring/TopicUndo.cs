@@ -1,5 +1,5 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Stores;

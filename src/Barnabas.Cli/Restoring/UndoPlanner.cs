@@ -1,6 +1,6 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
-using static Barnabas.Broker.Restoring.RestoreWords;
+using Barnabas.Cli.Restoring.Backups;
+using static Barnabas.Cli.Restoring.Backups.RestoreWords;
 
 namespace Barnabas.Cli.Restoring;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Cli.Storage;
 using Barnabas.Client.Administration;
 using Barnabas.Protocol.Records;

@@ -5,7 +5,7 @@ using Barnabas.Metadata.Records;
 using Barnabas.Raft;
 using Barnabas.Raft.Formatting;
 using Barnabas.Raft.Quorum;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Tools.CommandLine;

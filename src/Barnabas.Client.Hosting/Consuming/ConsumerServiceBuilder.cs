@@ -159,7 +159,7 @@ public sealed class ConsumerServiceBuilder<TKey, TValue>
         return this;
     }
 
-    internal ConsumerServiceBuilder<TKey, TValue> HandleBatches(string name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> resolve)
+    private ConsumerServiceBuilder<TKey, TValue> HandleBatches(string name, Func<IServiceProvider, IBatchHandler<TKey, TValue>> resolve)
     {
         _handlers.AddForBatches(name, resolve);
         return this;

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>Consumers that run with the host. Each call adds one, so two calls make two members of a group.</summary>
-public static partial class KafkaConsumerServiceExtensions
+public static class KafkaConsumerServiceExtensions
 {
     extension(IServiceCollection services)
     {

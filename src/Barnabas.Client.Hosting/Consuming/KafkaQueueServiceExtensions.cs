@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>Members of share groups that run with the host. Each call adds one.</summary>
-public static partial class KafkaQueueServiceExtensions
+public static class KafkaQueueServiceExtensions
 {
     extension(IServiceCollection services)
     {

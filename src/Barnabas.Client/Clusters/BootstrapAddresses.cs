@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using Barnabas.Client.Errors;
@@ -7,8 +6,7 @@ using Barnabas.Client.Errors;
 namespace Barnabas.Client.Clusters;
 
 /// <summary>Parses <c>bootstrap.servers</c> and <c>bootstrap.controllers</c>. Stateless.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class BootstrapAddresses
+internal static class BootstrapAddresses
 {
     /// <summary>
     /// Wrong separators that people use. They are rejected, because otherwise the whole list would pass as one host name that cannot be resolved.

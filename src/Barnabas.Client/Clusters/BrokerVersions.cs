@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
@@ -8,8 +7,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Client.Clusters;
 
 /// <summary>The API versions that a broker supports, and the choice of one that this client supports too. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BrokerVersions
+internal sealed class BrokerVersions
 {
     private readonly SupportedVersions _versions;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Connecting;
@@ -13,8 +12,7 @@ namespace Barnabas.Client.Clusters;
 /// A client's access to a cluster: finds the brokers, keeps the metadata fresh, caches coordinators, and sends requests to the right broker. One loop refreshes
 /// the metadata; everything else runs on the caller's thread. Thread-safe. Nothing is retried here, because only the caller knows its deadline.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClusterClient : IAsyncDisposable
+internal sealed class ClusterClient : IAsyncDisposable
 {
     private readonly BrokerLinks _links;
     private readonly MetadataLoop _metadata;

@@ -1,4 +1,5 @@
 using Barnabas.Client.Errors;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

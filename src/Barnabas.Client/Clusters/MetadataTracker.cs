@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
@@ -9,8 +9,7 @@ namespace Barnabas.Client.Clusters;
 /// Decides when to request metadata, and for which topics. Pure logic without I/O or locks, owned by the code that drives it. The view of a partition never
 /// goes back to an older leader epoch (KIP-320), so stale responses from a broker that lags behind are ignored.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAutoCreation)
+internal sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allowAutoCreation)
 {
     /// <summary>Limits the configured age to about 35 years, so that sums do not overflow.</summary>
     private const long MaxAgeMs = 1L << 40;

@@ -1,5 +1,4 @@
 using Barnabas.Broker;
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

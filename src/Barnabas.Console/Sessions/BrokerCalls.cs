@@ -4,6 +4,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;

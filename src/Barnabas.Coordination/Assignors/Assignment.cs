@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Barnabas.Coordination.Assignors;
 
 /// <summary>
 /// The partitions assigned to a member, sorted by topic id and partition. Topics without a partition are left out. Immutable; equal by value.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Assignment : IEquatable<Assignment>
+internal sealed class Assignment : IEquatable<Assignment>
 {
     public static readonly Assignment Empty = new([]);
 

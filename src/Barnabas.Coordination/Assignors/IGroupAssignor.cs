@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 
 namespace Barnabas.Coordination.Assignors;
@@ -7,8 +6,7 @@ namespace Barnabas.Coordination.Assignors;
 /// Divides the partitions of the subscribed topics among the members of a group (KIP-848, server side). Pure and thread-safe: equal input gives an
 /// equal assignment.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public interface IGroupAssignor
+internal interface IGroupAssignor
 {
     /// <summary>The name by which members ask for this assignor (<c>group.remote.assignor</c>).</summary>
     string Name { get; }

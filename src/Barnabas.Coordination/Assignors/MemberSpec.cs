@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Assignors;
 
 /// <summary>Everything that an assignor knows about a member. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberSpec(string MemberId, IReadOnlySet<Guid> SubscribedTopicIds)
+internal sealed record MemberSpec(string MemberId, IReadOnlySet<Guid> SubscribedTopicIds)
 {
     /// <summary>The <c>group.instance.id</c> of a static member.</summary>
     public string? InstanceId { get; init; }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 
 namespace Barnabas.Coordination.Assignors;
@@ -9,8 +8,7 @@ namespace Barnabas.Coordination.Assignors;
 /// get the same partition numbers in topics of equal size (co-partitioning). Static members come first, by instance id, so that one that restarts
 /// with a new member id gets its old ranges back.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RangeAssignor : IGroupAssignor
+internal sealed class RangeAssignor : IGroupAssignor
 {
     public string Name => "range";
 

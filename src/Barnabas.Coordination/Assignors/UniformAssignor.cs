@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Assignors.Uniform;
 using Barnabas.Coordination.Catalog;
 
@@ -8,8 +7,7 @@ namespace Barnabas.Coordination.Assignors;
 /// Gives members equal numbers of partitions, as far as their subscriptions allow. Among all ways to do so, it chooses one that moves the fewest
 /// partitions away from their owners.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class UniformAssignor : IGroupAssignor
+internal sealed class UniformAssignor : IGroupAssignor
 {
     public string Name => "uniform";
 

@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Barnabas.Coordination.Catalog;
 
 /// <summary>A topic as coordinators know it. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CatalogTopic(string Name, Guid Id, int PartitionCount)
+internal sealed record CatalogTopic(string Name, Guid Id, int PartitionCount)
 {
     /// <summary>
     /// The racks of each partition's replicas, in ordinal order: one entry for each replica whose broker has a rack (<c>broker.rack</c>), so racks

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Catalog;
 
 /// <summary>The cluster's topics as of one metadata image. Immutable: each new image brings a new catalog.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public interface ITopicCatalog
+internal interface ITopicCatalog
 {
     /// <summary>The offset in the metadata log up to which this catalog is current, or -1 if nothing is known yet.</summary>
     long Offset { get; }

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>
 /// The configuration of one consumer group. Keys that the group does not set come from the broker's <c>group.consumer.*</c>. Immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumerGroupSettings
+internal sealed record ConsumerGroupSettings
 {
     /// <summary><c>consumer.session.timeout.ms</c></summary>
     public int SessionTimeoutMs { get; init; } = 45_000;

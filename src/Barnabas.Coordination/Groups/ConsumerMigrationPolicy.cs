@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The directions in which a group that has members may change its protocol (<c>group.consumer.migration.policy</c>).</summary>
 [Flags]
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum ConsumerMigrationPolicy
+internal enum ConsumerMigrationPolicy
 {
     Disabled = 0,
     Upgrade = 1,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>Maps a group to its partition of <c>__consumer_offsets</c>, and so to its shard.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class CoordinatorPartition
+internal static class CoordinatorPartition
 {
     /// <summary>
     /// Computes the partition as Kafka does: the absolute value of Java's hash of the name, modulo the number of partitions. Clearing the hash's sign

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The part of a group that offsets, listings and deletion need, whatever protocol its members speak. Owned by the shard's loop.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class Group(string id)
+internal abstract class Group(string id)
 {
     public string Id { get; } = id;
 

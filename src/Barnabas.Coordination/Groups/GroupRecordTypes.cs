@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Coordination.Groups.Streams;
 using Barnabas.Coordination.Runtime;
@@ -7,8 +6,7 @@ using Barnabas.Protocol.GroupRecords;
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The types of records in <c>__consumer_offsets</c> that a group shard handles.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class GroupRecordTypes
+internal static class GroupRecordTypes
 {
     public static CoordinatorRecordCodec Codec { get; } = new(
     [

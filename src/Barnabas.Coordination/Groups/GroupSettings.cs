@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The broker's configuration of groups and offsets. Immutable: a change creates a new one.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GroupSettings
+internal sealed record GroupSettings
 {
     /// <summary><c>group.initial.rebalance.delay.ms</c></summary>
     public int InitialRebalanceDelayMs { get; init; } = 3000;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Administration;
 using Barnabas.Coordination.Groups.Classic;
@@ -16,16 +15,15 @@ namespace Barnabas.Coordination.Groups;
 /// The group coordinator of one partition of <c>__consumer_offsets</c>. It routes requests, records, timers and catalog changes to the module
 /// responsible and decides nothing itself. Owned by its partition's loop.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class GroupShard : ICoordinatorShard
+internal sealed class GroupShard : ICoordinatorShard
 {
-    internal GroupShard(IGroupConfiguration configuration, Random random, GroupEvents events, IShareGroupHost? shareHost = null)
+    public GroupShard(IGroupConfiguration configuration, Random random, GroupEvents events, IShareGroupHost shareHost)
     {
         Classic = new(Groups, configuration, random, events);
         Consumers = new(Groups, configuration, random, events, Classic);
         Offsets = new(Groups, configuration, static id => new ClassicGroup(id), events.Logger);
         TransactionalOffsets = new(Groups, Offsets.Deleted, configuration);
-        Shares = new(Groups, shareHost ?? new AbsentShareGroupHost(), events);
+        Shares = new(Groups, shareHost, events);
         Administration = new(Groups, Offsets, Classic, events.Logger) { Shares = Shares.Offsets };
         Streams = new(Groups, configuration, events, Classic);
     }

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The groups of a shard by id. Owned by the shard's loop.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GroupTable
+internal sealed class GroupTable
 {
     private readonly Dictionary<string, Group> _groups = new(StringComparer.Ordinal);
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The kinds of timers of a group shard.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class GroupTimer
+internal static class GroupTimer
 {
     /// <summary>The end of a classic member's session (<c>session.timeout.ms</c>), by group and member.</summary>
     public const int ClassicSession = 1;

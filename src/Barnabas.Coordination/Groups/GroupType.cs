@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups;
 
 /// <summary>The protocol that a group's members speak.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum GroupType
+internal enum GroupType
 {
     Classic,
     Consumer,

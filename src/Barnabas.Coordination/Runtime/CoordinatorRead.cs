@@ -1,9 +1,7 @@
 using System.Buffers;
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Coordination.Runtime;
 
 /// <summary>Batches in memory that the reader now owns. There is no memory on an error or at the end of the log.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct CoordinatorRead(ErrorCode Error, IMemoryOwner<byte>? Memory, int Length);
+internal readonly record struct CoordinatorRead(ErrorCode Error, IMemoryOwner<byte>? Memory, int Length);

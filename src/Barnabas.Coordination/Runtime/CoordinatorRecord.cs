@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Runtime;
@@ -7,8 +6,7 @@ namespace Barnabas.Coordination.Runtime;
 /// A record of a coordinator's partition. <paramref name="Type"/> comes first in the key on disk and determines the message types of key and value. A
 /// null value is a tombstone. Immutable by convention: the messages are not changed once they are in a record.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CoordinatorRecord(short Type, IMessage Key, IMessage? Value, short ValueVersion)
+internal sealed record CoordinatorRecord(short Type, IMessage Key, IMessage? Value, short ValueVersion)
 {
     public bool IsTombstone => Value is null;
 }

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Barnabas.Protocol.Wire;
 
@@ -9,8 +8,7 @@ namespace Barnabas.Coordination.Runtime;
 /// Encodes coordinator records for the log. A key consists of the type's number (int16) and the key's message; a value of its version (int16) and its
 /// message, or nothing at all. Immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CoordinatorRecordCodec(IEnumerable<CoordinatorRecordType> types)
+internal sealed class CoordinatorRecordCodec(IEnumerable<CoordinatorRecordType> types)
 {
     private readonly FrozenDictionary<short, CoordinatorRecordType> _types = types.ToFrozenDictionary(static type => type.Number);
 

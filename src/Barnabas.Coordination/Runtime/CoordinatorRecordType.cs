@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Runtime;
@@ -7,8 +6,7 @@ namespace Barnabas.Coordination.Runtime;
 /// A type of record: the number at the start of its key, and the messages of key and value. Keys are written in <paramref name="KeyVersion"/>; all
 /// versions of a key have the same format. Immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CoordinatorRecordType(
+internal sealed record CoordinatorRecordType(
     short Number,
     short KeyVersion,
     Func<IMessage> NewKey,

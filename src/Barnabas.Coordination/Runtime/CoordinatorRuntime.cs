@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
@@ -10,8 +9,7 @@ namespace Barnabas.Coordination.Runtime;
 /// The coordinators for the partitions of one internal topic that this broker leads. Each has a shard and a loop, but no thread of its own. They
 /// start and end with the leadership, and requests find them by partition. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CoordinatorRuntime<TShard>(
+internal sealed class CoordinatorRuntime<TShard>(
     Func<int, TShard> createShard,
     CoordinatorRecordCodec codec,
     CoordinatorRuntimeOptions options,

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Records;
 using Barnabas.Threading;
 
 namespace Barnabas.Coordination.Runtime;
 
 /// <summary>Settings of a <see cref="CoordinatorRuntime{TShard}"/>. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CoordinatorRuntimeOptions
+internal sealed record CoordinatorRuntimeOptions
 {
     /// <summary>The number of bytes in each read while a partition is loaded (<c>offsets.load.buffer.size</c>).</summary>
     public int LoadBufferSize { get; init; } = 5 * 1024 * 1024;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Protocol.Errors;
 
@@ -10,8 +9,7 @@ namespace Barnabas.Coordination.Runtime;
 /// fails, nothing is replayed, no timer is set, the replies carry the error, and <see cref="OnFailed"/> runs. Owned by the shard's loop, for one
 /// event.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Decision(long nowMs, ITopicCatalog topics)
+internal sealed class Decision(long nowMs, ITopicCatalog topics)
 {
     // Most decisions use two of these lists, for one element each.
     private List<CoordinatorRecord>? _records;

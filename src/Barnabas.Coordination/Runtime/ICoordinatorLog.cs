@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Runtime;
 
 /// <summary>The partition that holds a shard's records, from its leader's point of view. Thread-safe.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public interface ICoordinatorLog
+internal interface ICoordinatorLog
 {
     /// <summary>The partition's name in log messages, for example <c>__consumer_offsets-7</c>.</summary>
     string Name { get; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 
 namespace Barnabas.Coordination.Runtime;
@@ -8,8 +7,7 @@ namespace Barnabas.Coordination.Runtime;
 /// Owned by its partition's loop. State that is kept in records changes only through <see cref="Replay"/>; other state, such as waiting requests and
 /// timers, may change at once.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public interface ICoordinatorShard
+internal interface ICoordinatorShard
 {
     /// <summary>
     /// Applies a record that was appended by this shard or by an earlier owner of the partition. A record in a transaction has a producer id

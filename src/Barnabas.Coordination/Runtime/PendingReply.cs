@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
 
@@ -8,8 +7,7 @@ namespace Barnabas.Coordination.Runtime;
 /// A client that waits for an answer and gets exactly one. A shard passes it to <see cref="Decision.Reply{TResponse}"/>, in the same call or a later
 /// one. Owned by the shard's loop; anyone may await <see cref="Answer"/>.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PendingReply<TResponse> : IPendingReply
+internal sealed class PendingReply<TResponse> : IPendingReply
     where TResponse : class
 {
     private readonly Completion<CoordinatorAnswer<TResponse>> _completion;

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Runtime;
 
 /// <summary>
 /// Identifies a timer of a shard. Setting a timer with the same key moves it. The shard defines the meaning of <paramref name="Kind"/>.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct TimerKey(int Kind, string Group = "", string Member = "");
+internal readonly record struct TimerKey(int Kind, string Group = "", string Member = "");

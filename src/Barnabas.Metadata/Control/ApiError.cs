@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Metadata.Control;
 
 /// <summary>The outcome of one item of a request: an error code and the message that the client sees.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ApiError(ErrorCode Code, string? Message = null)
+internal readonly record struct ApiError(ErrorCode Code, string? Message = null)
 {
     public static ApiError None => default;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Metadata.Control.Cluster;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Control.Features;
@@ -17,8 +16,7 @@ namespace Barnabas.Metadata.Control;
 /// metadata. The surrounding loop appends the records, replays them, and sends the reply once they are committed. Owned by one loop; the images that it returns
 /// are immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Controller
+internal sealed class Controller
 {
     private readonly BrokerSessions _sessions;
     private readonly TopicControl _topics;

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Control;
 
 /// <summary>
 /// What a decision may depend on besides state and request. <paramref name="NextOffset"/> is the offset at which its first record will be written.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ControllerContext(long NowMs, long NextOffset)
+internal readonly record struct ControllerContext(long NowMs, long NextOffset)
 {
     /// <summary>The time for sessions and intervals, which must not be affected by a jump of the wall clock, <see cref="NowMs"/>.</summary>
     internal long MonotonicMs { get; init; } = NowMs;

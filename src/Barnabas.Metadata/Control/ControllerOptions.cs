@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Control;
 
 /// <summary>The controller's settings, each with its Kafka name. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ControllerOptions
+internal sealed record ControllerOptions
 {
     /// <summary>node.id of this controller.</summary>
     public required int NodeId { get; init; }

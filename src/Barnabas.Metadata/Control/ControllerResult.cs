@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Metadata.Records;
 
 namespace Barnabas.Metadata.Control;
@@ -7,8 +6,7 @@ namespace Barnabas.Metadata.Control;
 /// The controller's decision on a request: records to append, and the reply to send once they are committed. Nothing changes until the records are replayed.
 /// Immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ControllerResult<T>(IReadOnlyList<VersionedRecord> Records, T Reply)
+internal sealed record ControllerResult<T>(IReadOnlyList<VersionedRecord> Records, T Reply)
 {
     /// <summary>
     /// Whether all records must be in one batch. If not, the state is consistent after each of them, and a long list can become several batches.

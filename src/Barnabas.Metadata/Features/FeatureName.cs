@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Features;
 
 /// <summary>The names of Kafka's cluster features.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class FeatureName
+internal static class FeatureName
 {
     public const string MetadataVersion = "metadata.version";
     public const string KRaftVersion = "kraft.version";

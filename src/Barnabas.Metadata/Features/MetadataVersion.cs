@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Features;
 
 /// <summary>
 /// A level of Kafka's <c>metadata.version</c> feature. It decides which metadata records may be in the log, and in which versions. Immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetadataVersion
+internal sealed class MetadataVersion
 {
     internal const short FirstLevelWithAclRanges = 32;
 

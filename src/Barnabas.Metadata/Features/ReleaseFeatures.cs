@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Features;
 
 /// <summary>
 /// The feature levels that belong to each metadata.version. A cluster gets them when it is formatted with that version or upgraded to it.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class ReleaseFeatures
+internal static class ReleaseFeatures
 {
     /// <summary>For each feature level, the first metadata.version that has it as its default, in Kafka's order.</summary>
     private static readonly (string Feature, short Level, short MetadataVersion)[] Defaults =

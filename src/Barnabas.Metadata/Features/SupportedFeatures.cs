@@ -1,11 +1,9 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 
 namespace Barnabas.Metadata.Features;
 
 /// <summary>The features that this version of Barnabas supports, with their level ranges and dependencies.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class SupportedFeatures
+internal static class SupportedFeatures
 {
     /// <summary>The ranges that brokers and controllers of this version register.</summary>
     public static FrozenDictionary<string, VersionRange> All { get; } = new Dictionary<string, VersionRange>

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Metadata.Security;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to access control entries. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AclsDelta(AclsImage image)
+internal sealed class AclsDelta(AclsImage image)
 {
     private readonly ImmutableDictionary<Guid, AccessControlEntryRecord>.Builder _entries = image.Entries.ToBuilder();
     private AclIndex _index = image.Index;

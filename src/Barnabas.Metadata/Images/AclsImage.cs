@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Metadata.Security;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Access control entries by id, kept as their records, which are never modified. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AclsImage(ImmutableDictionary<Guid, AccessControlEntryRecord> Entries)
+internal sealed record AclsImage(ImmutableDictionary<Guid, AccessControlEntryRecord> Entries)
 {
     public static AclsImage Empty { get; } = new(ImmutableDictionary<Guid, AccessControlEntryRecord>.Empty);
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
@@ -7,8 +6,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Metadata.Images;
 
 /// <summary>A broker's registration with the controller (KIP-631). Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BrokerRegistration(
+internal sealed record BrokerRegistration(
     int Id,
     long Epoch,
     Guid IncarnationId,

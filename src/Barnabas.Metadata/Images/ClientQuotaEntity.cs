@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Barnabas.Metadata.Images;
 
@@ -7,8 +6,7 @@ namespace Barnabas.Metadata.Images;
 /// The entity that a client quota applies to: types ("user", "client-id", "ip"), each with a name, or null for the type's default. Immutable;
 /// equality ignores the order of the types.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClientQuotaEntity : IEquatable<ClientQuotaEntity>, IComparable<ClientQuotaEntity>
+internal sealed class ClientQuotaEntity : IEquatable<ClientQuotaEntity>, IComparable<ClientQuotaEntity>
 {
     private readonly string _key;
 

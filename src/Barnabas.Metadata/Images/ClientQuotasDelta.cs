@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to client quotas. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClientQuotasDelta(ClientQuotasImage image)
+internal sealed class ClientQuotasDelta(ClientQuotasImage image)
 {
     private static readonly ImmutableSortedDictionary<string, double> NoValues = ImmutableSortedDictionary.Create<string, double>(StringComparer.Ordinal);
 

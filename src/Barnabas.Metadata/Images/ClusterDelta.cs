@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to broker and controller registrations. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ClusterDelta(ClusterImage image)
+internal sealed class ClusterDelta(ClusterImage image)
 {
     private readonly SortedDictionary<int, BrokerRegistration?> _brokers = [];
     private readonly SortedDictionary<int, ControllerRegistration?> _controllers = [];

@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>The registered brokers and controllers by node id. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClusterImage(
+internal sealed record ClusterImage(
     ImmutableSortedDictionary<int, BrokerRegistration> Brokers,
     ImmutableSortedDictionary<int, ControllerRegistration> Controllers)
 {

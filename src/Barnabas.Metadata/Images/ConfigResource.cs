@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Images;
 
 /// <summary>The resource that a configuration value belongs to. A broker resource with an empty name holds the cluster-wide defaults.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ConfigResource(ConfigResourceType Type, string Name)
+internal readonly record struct ConfigResource(ConfigResourceType Type, string Name)
 {
     public static ConfigResource ClusterDefault { get; } = new(ConfigResourceType.Broker, "");
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Images;
 
 /// <summary>The kinds of configuration resources, with the numbers used in requests and records.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum ConfigResourceType : sbyte
+internal enum ConfigResourceType : sbyte
 {
     Unknown = 0,
     Topic = 2,

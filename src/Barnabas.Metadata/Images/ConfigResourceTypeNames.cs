@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Kafka's names for the resource types, as they appear in error messages.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConfigResourceTypeNames
+internal static class ConfigResourceTypeNames
 {
     public static string KafkaName(this ConfigResourceType type) => type switch
     {

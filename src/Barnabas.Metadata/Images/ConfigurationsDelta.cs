@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to dynamic configuration. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConfigurationsDelta(ConfigurationsImage image)
+internal sealed class ConfigurationsDelta(ConfigurationsImage image)
 {
     /// <summary>The balancer keeps its journal in cluster-wide settings whose names begin with this.</summary>
     internal const string JournalPrefix = "barnabas.balancer.journal.";

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>A controller node's registration (KIP-919). Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ControllerRegistration(
+internal sealed record ControllerRegistration(
     int Id,
     Guid IncarnationId,
     bool ZkMigrationReady,

@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to delegation tokens. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DelegationTokensDelta(DelegationTokensImage image)
+internal sealed class DelegationTokensDelta(DelegationTokensImage image)
 {
     private readonly ImmutableDictionary<string, DelegationTokenRecord>.Builder _tokens = image.Tokens.ToBuilder();
 

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Images;
 
 /// <summary>
 /// A listener registered by a broker or controller. <paramref name="SecurityProtocol"/>: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Endpoint(string Name, string Host, ushort Port, short SecurityProtocol);
+internal sealed record Endpoint(string Name, string Host, ushort Port, short SecurityProtocol);

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to feature levels. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class FeaturesDelta(FeaturesImage image)
+internal sealed class FeaturesDelta(FeaturesImage image)
 {
     private readonly SortedDictionary<string, short> _changes = new(StringComparer.Ordinal);
     private sbyte _zkMigrationState = image.ZkMigrationState;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Metadata.Features;
 
 namespace Barnabas.Metadata.Images;
@@ -9,8 +8,7 @@ namespace Barnabas.Metadata.Images;
 /// <param name="ZkMigrationState">
 /// The migration state in the log of a cluster that came from ZooKeeper, kept so that snapshots do not lose it.
 /// </param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeaturesImage(ImmutableSortedDictionary<string, short> Levels, sbyte ZkMigrationState)
+internal sealed record FeaturesImage(ImmutableSortedDictionary<string, short> Levels, sbyte ZkMigrationState)
 {
     public static FeaturesImage Empty { get; } = new(ImmutableSortedDictionary.Create<string, short>(StringComparer.Ordinal), 0);
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.MetadataRecords;
@@ -9,8 +8,7 @@ namespace Barnabas.Metadata.Images;
 /// Writes an image as the records of a snapshot. Replaying them onto the empty image restores it. The order is fixed, so equal images produce equal
 /// records. Stateless.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class ImageWriter
+internal static class ImageWriter
 {
     public static IEnumerable<VersionedRecord> Write(MetadataImage image)
     {

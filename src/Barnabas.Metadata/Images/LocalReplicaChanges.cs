@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Images;
 
 /// <summary>What a metadata delta means for one broker's replicas: which to remove, lead or follow. Immutable.</summary>
 /// <param name="Removed">Replicas that the broker no longer has. <c>TopicDeleted</c> distinguishes a deletion from a reassignment.</param>
 /// <param name="Leaders">New or changed replicas that this broker leads.</param>
 /// <param name="Followers">New or changed replicas that have another leader or none.</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LocalReplicaChanges(
+internal sealed record LocalReplicaChanges(
     IReadOnlyList<LocalReplicaChanges.RemovedReplica> Removed,
     IReadOnlyList<LocalReplicaChanges.ChangedReplica> Leaders,
     IReadOnlyList<LocalReplicaChanges.ChangedReplica> Followers)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
@@ -7,8 +6,7 @@ namespace Barnabas.Metadata.Images;
 /// The changes that a run of metadata records makes to an image. Replay the records in log order, then <see cref="Apply"/> returns the new image;
 /// after that the delta tells subscribers what changed. Owned by whoever replays the records, and read-only once applied.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetadataDelta(MetadataImage image)
+internal sealed class MetadataDelta(MetadataImage image)
 {
     /// <summary>The image that the delta starts from.</summary>
     public MetadataImage Image { get; } = image;

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Images;
 
 /// <summary>
 /// The metadata of the whole cluster as of one offset of the metadata log. Immutable; a new image shares everything that did not change with the old
 /// one. Only <see cref="MetadataDelta.Apply"/> creates images, and nothing else changes metadata.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MetadataImage(
+internal sealed record MetadataImage(
     MetadataProvenance Provenance,
     FeaturesImage Features,
     ClusterImage Cluster,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.MetadataRecords;
 
@@ -8,8 +7,7 @@ namespace Barnabas.Metadata.Images;
 /// Advances an image through the metadata log, batch by batch. Records between BeginTransaction and EndTransaction (KIP-868) take effect together at the end;
 /// AbortTransaction drops them. Owned by one loop; the images are immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetadataReplay
+internal sealed class MetadataReplay
 {
     private MetadataDelta? _transaction;
 

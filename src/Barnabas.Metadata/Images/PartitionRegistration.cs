@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.MetadataRecords;
@@ -11,8 +10,7 @@ namespace Barnabas.Metadata.Images;
 /// The controller's decision on one partition: replicas, their directories, ISR, eligible leader replicas (KIP-966), leader and epochs. Immutable.
 /// <see cref="LeaderEpoch"/> increases with every change of leader, <see cref="PartitionEpoch"/> with every change.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PartitionRegistration
+internal sealed record PartitionRegistration
 {
     public const int NoLeader = -1;
     public const int NoLeaderChange = -2;

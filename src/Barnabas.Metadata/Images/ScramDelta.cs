@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to SCRAM credentials. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ScramDelta(ScramImage image)
+internal sealed class ScramDelta(ScramImage image)
 {
     private readonly ImmutableDictionary<(string User, sbyte Mechanism), UserScramCredentialRecord>.Builder _credentials = image.Credentials.ToBuilder();
 

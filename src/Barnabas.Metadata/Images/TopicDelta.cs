@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to one topic's partitions. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TopicDelta
+internal sealed class TopicDelta
 {
     private readonly SortedList<int, PartitionRegistration> _changes = new(capacity: 1);
 

@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
 
 /// <summary>Changes to topics. Owned by whoever owns the <see cref="MetadataDelta"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TopicsDelta(TopicsImage image)
+internal sealed class TopicsDelta(TopicsImage image)
 {
     private readonly Dictionary<Guid, TopicDelta> _changed = [];
     private readonly Dictionary<string, Guid> _createdByName = new(StringComparer.Ordinal);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Barnabas.Metadata.Images;
 
@@ -7,8 +6,7 @@ namespace Barnabas.Metadata.Images;
 /// All topics by name and by id. Names that contain '.' or '_' are also kept by metric name, in which both become '_', because Kafka refuses two
 /// topics with the same metric name. Immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TopicsImage(
+internal sealed record TopicsImage(
     ImmutableDictionary<string, TopicImage> ByName,
     ImmutableDictionary<Guid, TopicImage> ById,
     ImmutableDictionary<string, ImmutableSortedSet<string>> ByMetricName)

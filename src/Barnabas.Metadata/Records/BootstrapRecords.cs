@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Records;
 
 /// <summary>The first records of a new cluster, which <c>bootstrap.checkpoint</c> holds.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class BootstrapRecords
+internal static class BootstrapRecords
 {
     public static IReadOnlyList<VersionedRecord> Create(MetadataVersion version)
     {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
 
@@ -8,8 +7,7 @@ namespace Barnabas.Metadata.Records;
 /// Encodes metadata records as the values of log records: frame version (1), record type and record version, each an unsigned varint, then the
 /// message (KIP-631). Stateless.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class MetadataRecordCodec
+internal static class MetadataRecordCodec
 {
     private const uint FrameVersion = 1;
 

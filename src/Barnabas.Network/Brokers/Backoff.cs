@@ -1,13 +1,11 @@
-using System.ComponentModel;
 using Barnabas.Threading;
 
-namespace Barnabas.Client.Clusters;
+namespace Barnabas.Network.Brokers;
 
 /// <summary>
 /// Exponential backoff between an initial and a maximum delay, with 20% jitter (KIP-580). Thread-safe: it locks the random generator that it is given.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct Backoff(int initialMs, int maxMs, Random random)
+internal readonly struct Backoff(int initialMs, int maxMs, Random random)
 {
     private const double Jitter = 0.2;
 

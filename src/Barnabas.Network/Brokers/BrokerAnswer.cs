@@ -1,14 +1,12 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Wire;
 
-namespace Barnabas.Client.Clusters;
+namespace Barnabas.Network.Brokers;
 
 /// <summary>
 /// A response whose byte and record fields are slices of a pooled frame, so they are valid only until <see cref="Dispose"/>. The caller that sent the request
 /// owns it.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BrokerAnswer<TResponse>(TResponse response, short version, IDisposable frame) : IDisposable
+internal sealed class BrokerAnswer<TResponse>(TResponse response, short version, IDisposable frame) : IDisposable
     where TResponse : IResponse
 {
     public TResponse Response { get; } = response;

@@ -15,7 +15,7 @@ namespace Barnabas.Network.Connecting;
 /// caller. The first failure (the peer closes, a response is late or does not match the oldest request) closes the connection: all pending and later requests
 /// then fail with an <see cref="IOException"/>, and the caller has to open a new connection. Thread-safe.
 /// </summary>
-public sealed class KafkaConnection : IAsyncDisposable
+internal sealed class KafkaConnection : IAsyncDisposable
 {
     /// <summary>The correlation id follows the frame length, the API key and the API version.</summary>
     private const int CorrelationIdPosition = 8;

@@ -5,7 +5,7 @@ using Barnabas.Threading;
 namespace Barnabas.Network.Connecting;
 
 /// <summary>Limits of a <see cref="KafkaConnection"/>. Immutable.</summary>
-public sealed record KafkaConnectionOptions
+internal sealed record KafkaConnectionOptions
 {
     /// <summary>max.in.flight.requests.per.connection: requests that are waiting for a response. At this limit, further requests wait.</summary>
     public int MaxInFlight { get; init; } = 5;

@@ -3,7 +3,7 @@ using Barnabas.Network.Frames;
 namespace Barnabas.Network.Connecting;
 
 /// <summary>A received response: header and body in a pooled buffer, which <see cref="Dispose"/> returns. Owned by the caller that sent the request.</summary>
-public sealed class ResponseFrame : IDisposable
+internal sealed class ResponseFrame : IDisposable
 {
     private readonly FramePool _pool;
     private readonly int _length;

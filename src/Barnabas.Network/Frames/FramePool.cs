@@ -9,7 +9,7 @@ namespace Barnabas.Network.Frames;
 /// reused last in, first out, because the latest is most likely still in the processor's cache. <paramref name="maxIdleBytes"/> limits the idle memory, and
 /// <see cref="Trim"/> frees what a quiet period did not need. Thread-safe: one short lock for each size class.
 /// </summary>
-public sealed class FramePool(long maxIdleBytes = 64L << 20)
+internal sealed class FramePool(long maxIdleBytes = 64L << 20)
 {
     private const int SmallestShift = 8;
     private const int StepsShift = 2;

@@ -13,7 +13,7 @@ namespace Barnabas.Network.Frames;
 /// <param name="pool">Provides the frame buffers.</param>
 /// <param name="stageSize">Size of the staging buffer, in bytes.</param>
 /// <param name="beforeWait">Called before a receive that has to wait for the peer.</param>
-public sealed partial class FrameReader(Transport transport, FramePool pool, int stageSize, Action? beforeWait = null)
+internal sealed class FrameReader(Transport transport, FramePool pool, int stageSize, Action? beforeWait = null)
 {
     public const int LengthSize = sizeof(int);
 

@@ -11,7 +11,7 @@ namespace Barnabas.Network.Frames;
 /// <param name="transport">Where the bytes go.</param>
 /// <param name="pool">Provides the gather buffer, which is held only while sending.</param>
 /// <param name="copiedRegionBytes">File ranges up to this size are copied into the gather buffer.</param>
-public sealed class FrameSender(Transport transport, FramePool pool, int copiedRegionBytes)
+internal sealed class FrameSender(Transport transport, FramePool pool, int copiedRegionBytes)
 {
     private const int MaxGather = 64 * 1024;
     private const int MaxCopiedPiece = 16 * 1024;

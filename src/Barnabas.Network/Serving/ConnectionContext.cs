@@ -7,7 +7,7 @@ namespace Barnabas.Network.Serving;
 /// Describes a connection that a listener accepted, and holds the broker's own state for it. Immutable except for <see cref="State"/>, which belongs to the
 /// request processor.
 /// </summary>
-public sealed class ConnectionContext
+internal sealed class ConnectionContext
 {
     internal ConnectionContext(long index, ListenerEndpoint listener, EndPoint? local, EndPoint? remote, CancellationToken closed)
     {

@@ -6,7 +6,7 @@ namespace Barnabas.Network.Serving;
 /// receive that connection's bytes. Long computations belong on another thread (<see cref="InboundRequest.HoldNextUntil"/>). The request is completed before
 /// the method returns, which sends the response without a thread hop, or later from any thread. An exception closes the connection.
 /// </summary>
-public interface IRequestProcessor
+internal interface IRequestProcessor
 {
     void Process(InboundRequest request);
 }

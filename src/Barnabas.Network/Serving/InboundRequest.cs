@@ -9,7 +9,7 @@ namespace Barnabas.Network.Serving;
 /// <see cref="CompleteWithoutResponse"/> or <see cref="CloseConnection"/>. Responses are sent in the order of the requests, whatever the order of completion.
 /// The processor may read and overwrite the request's bytes until it completes or releases the request.
 /// </summary>
-public sealed class InboundRequest
+internal sealed class InboundRequest
 {
     private readonly ServerConnection _owner;
     private readonly int _length;

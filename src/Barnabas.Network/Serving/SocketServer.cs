@@ -11,7 +11,7 @@ namespace Barnabas.Network.Serving;
 /// <see cref="StopAsync"/> lets requests in progress finish, and <see cref="DisposeAsync"/> closes everything immediately. One owner must call these four in
 /// this order; everything else is thread-safe.
 /// </summary>
-public sealed partial class SocketServer : IAsyncDisposable
+internal sealed class SocketServer : IAsyncDisposable
 {
     private const int MaxIdleFrameBytes = 64 << 20;
     private const int SweepsPerIdlePeriod = 4;

@@ -5,7 +5,7 @@ using Barnabas.Threading;
 namespace Barnabas.Network.Serving;
 
 /// <summary>Limits and sizes of a <see cref="SocketServer"/>. Settings that Kafka also has carry its name and default. Immutable.</summary>
-public sealed record SocketServerOptions
+internal sealed record SocketServerOptions
 {
     /// <summary>socket.request.max.bytes: a peer that announces a larger frame is disconnected.</summary>
     public int SocketRequestMaxBytes { get; init; } = 100 * 1024 * 1024;

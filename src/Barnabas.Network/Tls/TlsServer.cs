@@ -6,7 +6,7 @@ using Barnabas.Network.Security;
 namespace Barnabas.Network.Tls;
 
 /// <summary>The server side of TLS for one listener. A reload replaces it with a new one. Thread-safe.</summary>
-internal sealed partial class TlsServer
+internal sealed class TlsServer
 {
     public const string Remedy = "Replace it with a certificate that has an RSA key of at least 2048 bits or a P-256 key, "
         + "and a SHA-256 signature. Its intermediates need the same.";

@@ -9,7 +9,7 @@ namespace Barnabas.Network.Tls;
 /// <param name="textOf">Returns the value of a key; null if it has none.</param>
 /// <param name="nameOf">Returns the name under which a key was set, for messages.</param>
 /// <param name="properties">Java's <c>-D</c> options; by default those of this process.</param>
-internal sealed partial class TlsSettings(Func<string, string?> textOf, Func<string, string> nameOf, SystemProperties? properties = null)
+internal sealed class TlsSettings(Func<string, string?> textOf, Func<string, string> nameOf, SystemProperties? properties = null)
 {
     public const string KeyStore = "ssl.keystore.location";
     public const string KeyStorePassword = "ssl.keystore.password";

@@ -6,7 +6,7 @@ namespace Barnabas.Network.Transports;
 /// One end of a connection within the process, for tests and simulations. Each direction buffers a limited number of bytes; when the buffer is full the sender
 /// waits, as it would on a socket whose peer does not read. The thread rules of <see cref="Transport"/> apply.
 /// </summary>
-public sealed class InMemoryTransport : Transport
+internal sealed class InMemoryTransport : Transport
 {
     private readonly MemoryPipe _incoming;
     private readonly MemoryPipe _outgoing;

@@ -9,7 +9,7 @@ namespace Barnabas.Network.Transports;
 /// A plaintext TCP connection. On Linux, file ranges are sent with sendfile(2) until the socket's buffer is full. Then one chunk goes out with an ordinary
 /// awaited send, whose completion signals that there is room again. Owns the socket. The thread rules of <see cref="Transport"/> apply.
 /// </summary>
-public sealed class SocketTransport : Transport
+internal sealed class SocketTransport : Transport
 {
     /// <summary>
     /// Bytes sent by copying when the socket's buffer is full. Kept small, because that send only serves to wait until sendfile can continue.

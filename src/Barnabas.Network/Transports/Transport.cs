@@ -9,7 +9,7 @@ namespace Barnabas.Network.Transports;
 /// different threads. <see cref="Dispose"/> may be called from any thread and ends both, which then fail with an <see cref="IOException"/>, a
 /// <see cref="System.Net.Sockets.SocketException"/> or an <see cref="ObjectDisposedException"/>.
 /// </summary>
-public abstract class Transport : IDisposable
+internal abstract class Transport : IDisposable
 {
     /// <summary>With the overhead of a TLS record, it fits into a pooled buffer of 16 KiB.</summary>
     internal const int SmallPiece = 15 * 1024;

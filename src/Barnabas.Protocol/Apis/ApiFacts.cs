@@ -9,7 +9,7 @@ namespace Barnabas.Protocol.Apis;
 /// <param name="Listeners">The roles that serve the API.</param>
 /// <param name="IsClusterAction">Whether brokers use the API among themselves, which needs the ClusterAction permission.</param>
 /// <param name="IsForwardable">Whether a broker forwards the request to the controller in an Envelope.</param>
-public sealed record ApiFacts(
+internal sealed record ApiFacts(
     ApiKey Key,
     short LowestVersion,
     short HighestVersion,

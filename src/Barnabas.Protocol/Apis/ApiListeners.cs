@@ -2,7 +2,7 @@ namespace Barnabas.Protocol.Apis;
 
 /// <summary>The roles that serve an API. APIs of ZooKeeper mode have none.</summary>
 [Flags]
-public enum ApiListeners
+internal enum ApiListeners
 {
     None = 0,
     Broker = 1,

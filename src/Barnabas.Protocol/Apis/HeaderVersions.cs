@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Apis;
 
 /// <summary>Determines the header version of requests and responses. Stateless.</summary>
-public static class HeaderVersions
+internal static class HeaderVersions
 {
     /// <summary>
     /// The version of the header before a request of <paramref name="version"/>. Unknown versions have one too, so that the header of a future

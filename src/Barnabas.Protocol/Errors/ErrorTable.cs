@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Errors;
 
 /// <summary>The details of every error code. Immutable.</summary>
-public static class ErrorTable
+internal static class ErrorTable
 {
     private const int FirstCode = (int)ErrorCode.UnknownServerError;
 

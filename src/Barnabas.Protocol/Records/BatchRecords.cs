@@ -6,7 +6,7 @@ namespace Barnabas.Protocol.Records;
 /// The records of one v2 batch, opened for reading. A compressed batch is decompressed into a pooled buffer, any other is read in place. The records
 /// are valid until <see cref="Dispose"/> and only as long as the batch's own bytes. Owned by the caller.
 /// </summary>
-public readonly struct BatchRecords : IDisposable
+internal readonly struct BatchRecords : IDisposable
 {
     private readonly ReadOnlyMemory<byte> _batch;
     private readonly PooledBuffer? _decompressed;

@@ -7,7 +7,7 @@ namespace Barnabas.Protocol.Records;
 /// (TLS, in-memory transport). Whoever creates the source must keep the file readable, even if it is deleted in the meantime, until the connection
 /// that received the response disposes the source. That happens once, on any thread, whether or not the bytes were sent. Otherwise immutable.
 /// </summary>
-public abstract class FileRegionSource : RecordsSource, IDisposable
+internal abstract class FileRegionSource : RecordsSource, IDisposable
 {
     /// <summary>The open file, or null if it is not a file of the operating system, as in some tests. <see cref="Read"/> is used then.</summary>
     public abstract SafeFileHandle? Handle { get; }

@@ -6,7 +6,7 @@ namespace Barnabas.Protocol.Records;
 /// Bytes that should be records are not: a length, count, checksum or compressed stream is wrong. Reading malicious records never throws any other
 /// exception.
 /// </summary>
-public class InvalidRecordsException : Exception
+internal class InvalidRecordsException : Exception
 {
     public InvalidRecordsException(string message, ErrorCode errorCode = ErrorCode.InvalidRecord, Exception? innerException = null)
         : base(message, innerException) => ErrorCode = errorCode;

@@ -8,7 +8,7 @@ namespace Barnabas.Protocol.Records;
 /// creator and used by one thread at a time. Memory that it has handed out becomes invalid when it grows, or after <see cref="Dispose"/> or <see
 /// cref="Clear"/>.
 /// </summary>
-public sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
+internal sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
 {
     private const int InitialCapacity = 1024;
 

@@ -4,7 +4,7 @@ namespace Barnabas.Protocol.Records;
 /// A record of a batch or message set. It consists of slices of the bytes that it was read from, never copies. Immutable view, valid as long as those
 /// bytes.
 /// </summary>
-public readonly struct Record
+internal readonly struct Record
 {
     private readonly ReadOnlyMemory<byte> _bytes;
     private readonly int _keyStart;

@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Records;
 
 /// <summary>The attribute bits of a record batch: codec (bits 0-2), timestamp type (3), transactional (4), control (5), delete horizon (6).</summary>
-public readonly record struct RecordBatchAttributes(short Bits)
+internal readonly record struct RecordBatchAttributes(short Bits)
 {
     private const int CodecMask = 0b111;
     private const int TimestampTypeBit = 1 << 3;

@@ -7,7 +7,7 @@ namespace Barnabas.Protocol.Records;
 /// Encodes a v2 batch: append records, then call <see cref="Build"/>. Buffers are pooled, and the built bytes are valid until the next <see
 /// cref="Reset"/> or <see cref="Dispose"/>. Owned by the caller and used by one thread at a time.
 /// </summary>
-public sealed class RecordBatchBuilder : IDisposable
+internal sealed class RecordBatchBuilder : IDisposable
 {
     private const long NoTimestamp = -1;
 

@@ -5,7 +5,7 @@ namespace Barnabas.Protocol.Records;
 /// }</c>. Stops at the end or at the first bytes that are not a batch. Then <see cref="Fault"/> says why and <see cref="Position"/> where. (These are
 /// not visible with <c>foreach</c>, which enumerates a copy.) For a single pass by one thread.
 /// </summary>
-public ref struct RecordBatchEnumerator(ReadOnlySpan<byte> bytes)
+internal ref struct RecordBatchEnumerator(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
     private int _size;

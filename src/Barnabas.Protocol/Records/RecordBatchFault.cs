@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Records;
 
 /// <summary>The reason why bytes are not an acceptable v2 record batch.</summary>
-public enum RecordBatchFault : byte
+internal enum RecordBatchFault : byte
 {
     None = 0,
 

@@ -3,7 +3,7 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Protocol.Records;
 
 /// <summary>The protocol error for each fault.</summary>
-public static class RecordBatchFaultErrors
+internal static class RecordBatchFaultErrors
 {
     public static ErrorCode ToErrorCode(this RecordBatchFault fault) => fault switch
     {

@@ -8,7 +8,7 @@ namespace Barnabas.Protocol.Records;
 /// partitionLeaderEpoch 4, magic 1, crc 4, attributes 2, lastOffsetDelta 4, baseTimestamp 8, maxTimestamp 8, producerId 8, producerEpoch 2,
 /// baseSequence 4, recordCount 4.
 /// </summary>
-public readonly ref struct RecordBatchHeader(ReadOnlySpan<byte> bytes)
+internal readonly ref struct RecordBatchHeader(ReadOnlySpan<byte> bytes)
 {
     /// <summary>The size of base offset and batch length, which the batch length does not include.</summary>
     public const int LogOverhead = 12;

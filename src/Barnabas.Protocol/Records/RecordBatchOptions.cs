@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Records;
 
 /// <summary>The properties of a batch apart from its records. Immutable; the defaults are those of a plain producer's batch.</summary>
-public sealed record RecordBatchOptions
+internal sealed record RecordBatchOptions
 {
     public static RecordBatchOptions Default { get; } = new();
 

@@ -6,7 +6,7 @@ namespace Barnabas.Protocol.Records;
 /// Sets header fields of a v2 batch in place, as the leader does when it appends. The span starts at the batch's base offset. For methods that update
 /// the CRC, it must contain exactly one whole batch. Stateless; the bytes belong to the caller.
 /// </summary>
-public static class RecordBatchStamp
+internal static class RecordBatchStamp
 {
     private const long NoTimestamp = -1;
 

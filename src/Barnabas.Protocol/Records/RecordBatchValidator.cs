@@ -4,7 +4,7 @@ namespace Barnabas.Protocol.Records;
 /// Checks whole v2 batches by their header and CRC, without decoding records, decompressing or allocating anything. The spans start at a base offset
 /// and may extend beyond the batch. Stateless and thread-safe.
 /// </summary>
-public static class RecordBatchValidator
+internal static class RecordBatchValidator
 {
     /// <summary>The size of the smallest record: length, attributes, two deltas, two lengths, header count.</summary>
     private const int MinRecordSize = 7;

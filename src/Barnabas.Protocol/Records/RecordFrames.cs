@@ -7,7 +7,7 @@ namespace Barnabas.Protocol.Records;
 /// Steps through records of any format by their lengths alone. This works because v2 batches and messages of formats 0 and 1 have offset, size and
 /// magic in the same places. Nothing else is checked. Stateless and thread-safe.
 /// </summary>
-public static class RecordFrames
+internal static class RecordFrames
 {
     /// <summary>The size of the smallest message, which has format 0 and neither key nor value.</summary>
     private const int MinSize = 14;

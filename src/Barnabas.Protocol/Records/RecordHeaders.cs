@@ -4,7 +4,7 @@ namespace Barnabas.Protocol.Records;
 /// The headers of a record, decoded one at a time by <c>foreach</c>. Their lengths were checked with the record. Immutable view; each enumeration
 /// belongs to one thread.
 /// </summary>
-public struct RecordHeaders
+internal struct RecordHeaders
 {
     private readonly ReadOnlyMemory<byte> _bytes;
     private int _position;

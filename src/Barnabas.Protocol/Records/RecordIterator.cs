@@ -6,7 +6,7 @@ namespace Barnabas.Protocol.Records;
 /// Decodes the records of one v2 batch one at a time from its uncompressed body. Every length is checked before use, and invalid bytes cause an <see
 /// cref="InvalidRecordsException"/>. Allocates nothing. For a single pass by one thread.
 /// </summary>
-public struct RecordIterator
+internal struct RecordIterator
 {
     private readonly ReadOnlyMemory<byte> _body;
     private readonly long _baseOffset;

@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Records;
 
 /// <summary>Arithmetic with producer sequence numbers, which run from 0 to 2^31-1 and then start over (KIP-98).</summary>
-public static class Sequence
+internal static class Sequence
 {
     public const int None = -1;
 

@@ -3,7 +3,7 @@ using System.Numerics;
 namespace Barnabas.Protocol.Records;
 
 /// <summary>The zigzag variable-length integers in records, with seven bits in each byte, lowest first. Stateless.</summary>
-public static class Varint
+internal static class Varint
 {
     public const int MaxBytes32 = 5;
     public const int MaxBytes64 = 10;

@@ -6,7 +6,7 @@ namespace Barnabas.Protocol.Wire;
 /// Kafka's uuids, which are <see cref="Guid"/>s in big-endian byte order: their text form (URL-safe base64 without padding, 22 characters) and the
 /// reserved values. Stateless.
 /// </summary>
-public static class KafkaUuid
+internal static class KafkaUuid
 {
     public const int TextLength = 22;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Raft.Formatting;
 
 /// <summary>The options of <c>storage format</c>. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FormatOptions
+internal sealed record FormatOptions
 {
     /// <summary>log.dirs. Each directory gets an id of its own.</summary>
     public required IReadOnlyList<string> LogDirectories { get; init; }

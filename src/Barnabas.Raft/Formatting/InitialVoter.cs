@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Barnabas.Raft.Formatting;
 
 /// <summary>One of the voters that a new quorum starts with (KIP-853). Immutable.</summary>
@@ -8,5 +6,4 @@ namespace Barnabas.Raft.Formatting;
 /// <param name="Listener">The name of the controller listener on which the other voters reach it.</param>
 /// <param name="Host">The listener's host.</param>
 /// <param name="Port">The listener's port.</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InitialVoter(int Id, Guid DirectoryId, string Listener, string Host, ushort Port);
+internal sealed record InitialVoter(int Id, Guid DirectoryId, string Listener, string Host, ushort Port);

@@ -1,10 +1,9 @@
-using System.ComponentModel;
 using Barnabas.Protocol.RaftRecords;
 using Barnabas.Protocol.Wire;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 
@@ -14,8 +13,7 @@ namespace Barnabas.Raft.Formatting;
 /// Formats log directories as Kafka's <c>storage format</c> does. Each gets <c>meta.properties</c> and <c>bootstrap.checkpoint</c>; if the quorum
 /// keeps its voters in its log, the metadata directory also gets a snapshot that names them. Stateless except for the random source of ids.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StorageFormatter(StorageContext storage, Random random)
+internal sealed class StorageFormatter(StorageContext storage, Random random)
 {
     public const string BootstrapFileName = "bootstrap.checkpoint";
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
@@ -8,8 +7,11 @@ using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
 using Barnabas.Raft.Voters;
 using Barnabas.Storage;
+using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Loading;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Raft.Log;
@@ -18,8 +20,7 @@ namespace Barnabas.Raft.Log;
 /// <c>__cluster_metadata-0</c>: the log of metadata records, with its snapshots. Opening it recovers it as Kafka does: partial snapshots are deleted,
 /// a torn tail is cut off, and a log that ends before the latest snapshot restarts there. Owned by the quorum's loop unless a member says otherwise.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetadataLog : IDisposable
+internal sealed class MetadataLog : IDisposable
 {
     /// <summary>The size limit of a batch, as in Kafka. One decision of the controller must fit in it.</summary>
     public const int MaxBatchBytes = 8 * 1024 * 1024;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Raft.Log;
 
 /// <summary>Where the metadata log is and how much of it to keep, each setting with its Kafka name. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MetadataLogOptions
+internal sealed record MetadataLogOptions
 {
     /// <summary>metadata.log.dir, or the first of log.dirs: the directory that contains <c>__cluster_metadata-0</c>.</summary>
     public required string LogDirectory { get; init; }

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Raft.Log;
 

@@ -1,5 +1,5 @@
 using Barnabas.Raft.Snapshots;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Raft.Log;

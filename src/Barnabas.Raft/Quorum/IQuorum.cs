@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>The replicated metadata log as a state machine sees it: the leader appends, and every node is notified of commits.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public interface IQuorum : IDisposable
+internal interface IQuorum : IDisposable
 {
     LeaderAndEpoch Leader { get; }
 

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Snapshots;
 
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>The state machine's side of the quorum. The quorum's loop calls it in log order.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public interface IQuorumListener
+internal interface IQuorumListener
 {
     /// <summary>The snapshot replaces everything known so far.</summary>
     void OnSnapshot(Snapshot snapshot);

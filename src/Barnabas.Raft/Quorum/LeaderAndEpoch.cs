@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>The quorum's leader, or -1 if it is not known, and the epoch.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LeaderAndEpoch(int LeaderId, int Epoch)
+internal readonly record struct LeaderAndEpoch(int LeaderId, int Epoch)
 {
     public bool IsLeader(int nodeId) => LeaderId == nodeId;
 }

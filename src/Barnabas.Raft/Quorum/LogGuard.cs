@@ -1,7 +1,7 @@
 using System.Text;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Raft.Quorum;
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Barnabas.Raft.Voters;
 
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>The state of the quorum as DescribeQuorum reports it. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QuorumDescription(
+internal sealed record QuorumDescription(
     LeaderAndEpoch Leader,
     long HighWatermark,
     IReadOnlyList<QuorumDescription.Replica> Voters,

@@ -1,8 +1,5 @@
-using System.ComponentModel;
-
 namespace Barnabas.Raft.Quorum;
 
 /// <summary>What a node must remember about elections: the leader of the current epoch, and whom it voted for. Immutable.</summary>
 /// <remarks><c>LeaderId</c> and <c>VotedId</c> are -1 if unknown. <c>Voters</c> are written only in format 0, in which they are configured.</remarks>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QuorumState(int LeaderId, int LeaderEpoch, int VotedId, Guid VotedDirectoryId, IReadOnlyList<int> Voters);
+internal sealed record QuorumState(int LeaderId, int LeaderEpoch, int VotedId, Guid VotedDirectoryId, IReadOnlyList<int> Voters);

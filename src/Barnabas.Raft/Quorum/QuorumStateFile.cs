@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Disk;
@@ -9,8 +8,7 @@ namespace Barnabas.Raft.Quorum;
 /// The <c>quorum-state</c> file of the metadata log, a JSON object. Its format (<c>data_version</c>) is 0 with kraft.version 0, else 1 (KIP-853).
 /// Owned by the quorum's loop.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class QuorumStateFile(IDisk disk, string directory)
+internal sealed class QuorumStateFile(IDisk disk, string directory)
 {
     private const string FileName = "quorum-state";
     private const short NewestFormat = 1;

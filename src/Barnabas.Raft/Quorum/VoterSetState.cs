@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Protocol.RaftRecords;
 
 namespace Barnabas.Raft.Quorum;
@@ -7,8 +6,7 @@ namespace Barnabas.Raft.Quorum;
 /// What the control records say about the voters: kraft.version and, from version 1 on, the voter set (KIP-853). With version 0,
 /// <c>controller.quorum.voters</c> configures them. Immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VoterSetState(short KRaftVersion, VotersRecord? Voters)
+internal sealed record VoterSetState(short KRaftVersion, VotersRecord? Voters)
 {
     public static VoterSetState Static { get; } = new(0, null);
 

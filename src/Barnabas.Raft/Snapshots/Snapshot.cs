@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Records;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
@@ -8,8 +7,7 @@ namespace Barnabas.Raft.Snapshots;
 
 /// <summary>A snapshot read from its file. Immutable.</summary>
 /// <remarks><c>Timestamp</c> is when the last record in it was appended, in ms.</remarks>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState Voters, IReadOnlyList<ReadOnlyMemory<byte>> Records)
+internal sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState Voters, IReadOnlyList<ReadOnlyMemory<byte>> Records)
 {
     internal Lineage Lineage { get; init; } = Lineage.None;
 

@@ -1,19 +1,17 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Checkpoints;
 
 /// <summary>
 /// Kafka's checkpoint format: a line with version 0, a line with the number of entries, then one line per entry. Written atomically. Stateless.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class CheckpointFile
+internal static class CheckpointFile
 {
     private const int Version = 0;
 

@@ -1,7 +1,4 @@
-using System.ComponentModel;
-
-namespace Barnabas.Storage.Epochs;
+namespace Barnabas.Storage.Checkpoints;
 
 /// <summary>A leader epoch and the first offset that was written in it. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct EpochEntry(int Epoch, long StartOffset);
+internal readonly record struct EpochEntry(int Epoch, long StartOffset);

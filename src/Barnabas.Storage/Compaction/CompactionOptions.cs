@@ -1,10 +1,9 @@
-using System.ComponentModel;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Compaction;
 
 /// <summary>The limits of one cleaner run, with Kafka's names and defaults. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CompactionOptions
+internal sealed record CompactionOptions
 {
     public static CompactionOptions Default { get; } = new();
 

@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Configuration;
 
 /// <summary><c>cleanup.policy</c>: either, both or neither may be set.</summary>
 [Flags]
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum CleanupPolicy : byte
+internal enum CleanupPolicy : byte
 {
     None = 0,
     Delete = 1,

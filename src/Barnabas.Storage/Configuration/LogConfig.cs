@@ -1,14 +1,10 @@
-using System.ComponentModel;
-using Barnabas.Storage.Configuration;
-
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Configuration;
 
 /// <summary>
 /// The topic-level settings that a partition log uses, with Kafka's names and defaults. Immutable;
 /// <see cref="PartitionLog.UpdateConfig"/> replaces them at run time.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogConfig
+internal sealed record LogConfig
 {
     public static LogConfig Default { get; } = new();
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Configuration;
 
 /// <summary>Whose clock the timestamps of a topic come from (<c>message.timestamp.type</c>).</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum TimestampType : byte
+internal enum TimestampType : byte
 {
     CreateTime = 0,
     LogAppendTime = 1,

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Records;
 
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Configuration;
 
 /// <summary><c>compression.type</c>: one codec forevery batch, or whichever the producer chose.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum TopicCompression : byte
+internal enum TopicCompression : byte
 {
     Uncompressed = CompressionCodec.None,
     Gzip = CompressionCodec.Gzip,

@@ -1,7 +1,5 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Barnabas.Memory;
-using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Records;
@@ -11,11 +9,10 @@ using Barnabas.Storage.WriteBehind;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Context;
 
 /// <summary>The services that all logs of a broker share: disk, clock, randomness, logger, background work. Immutable; its members are thread-safe.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StorageContext
+internal sealed record StorageContext
 {
     /// <summary>A scan of so many bytes takes about a tenth of a second, and a point costs five syncs.</summary>
     internal const long DefaultResumePointBytes = 64 << 20;

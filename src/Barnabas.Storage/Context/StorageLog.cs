@@ -1,3 +1,4 @@
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Storage.Context;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using Barnabas.Storage.Disk;
@@ -8,8 +7,7 @@ namespace Barnabas.Storage.Directories;
 /// <summary>
 /// <c>.kafka_cleanshutdown</c>: the marker that a clean shutdown leaves in a log directory for the next start. Contains the broker epoch. Stateless.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class CleanShutdownFile
+internal static class CleanShutdownFile
 {
     public const string FileName = ".kafka_cleanshutdown";
 

@@ -1,6 +1,7 @@
 using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Directories;
 

@@ -1,7 +1,4 @@
-using System.ComponentModel;
-
 namespace Barnabas.Storage.Directories;
 
 /// <summary>Another broker uses the log directory. Nothing is wrong with the disk, but this broker must not touch the directory.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DirectoryInUseException(string message) : IOException(message);
+internal sealed class DirectoryInUseException(string message) : IOException(message);

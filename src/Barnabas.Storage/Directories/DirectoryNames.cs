@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Directories;
 

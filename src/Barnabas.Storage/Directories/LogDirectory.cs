@@ -1,5 +1,6 @@
-using System.ComponentModel;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Storage.Directories;
 
@@ -7,8 +8,7 @@ namespace Barnabas.Storage.Directories;
 /// One of <c>log.dirs</c>, with its lock, its checkpoints and its clean-shutdown marker. Owned by the
 /// <see cref="LogManager"/>; the properties may be read by any thread.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogDirectory
+internal sealed class LogDirectory
 {
     public const string RecoveryPointFile = "recovery-point-offset-checkpoint";
     public const string LogStartOffsetFile = "log-start-offset-checkpoint";

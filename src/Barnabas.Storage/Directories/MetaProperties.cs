@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Disk;
@@ -9,8 +8,7 @@ namespace Barnabas.Storage.Directories;
 /// <param name="ClusterId">The cluster's id.</param>
 /// <param name="NodeId">The broker's or controller's id.</param>
 /// <param name="DirectoryId">The directory's own id (KIP-858), or null if it was formatted before such ids existed.</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MetaProperties(string ClusterId, int NodeId, Guid? DirectoryId)
+internal sealed record MetaProperties(string ClusterId, int NodeId, Guid? DirectoryId)
 {
     public const string FileName = "meta.properties";
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Directories;
 

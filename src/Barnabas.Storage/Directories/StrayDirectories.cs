@@ -1,4 +1,5 @@
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Directories;
 

@@ -1,7 +1,7 @@
 namespace Barnabas.Storage.Disk;
 
 /// <summary>Distinguishes transient failures (a full disk, too many open files, a file in use) from a broken disk.</summary>
-public static class DiskErrors
+internal static class DiskErrors
 {
     private const int NoSpace = 28;
     private const int WindowsDiskFull = unchecked((int)0x80070070);

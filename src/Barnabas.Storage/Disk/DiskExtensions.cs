@@ -3,7 +3,7 @@ using System.Text;
 namespace Barnabas.Storage.Disk;
 
 /// <summary>Creates directories and reads and replaces small files on any disk. Changes survive a power loss.</summary>
-public static class DiskExtensions
+internal static class DiskExtensions
 {
     /// <summary>
     /// Creates a directory and any missing parents. Syncs their names too, because without them nothing in the directory would survive a power loss.

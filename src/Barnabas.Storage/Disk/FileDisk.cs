@@ -1,7 +1,7 @@
 namespace Barnabas.Storage.Disk;
 
 /// <summary>The operating system's file system. It waits for files that are in use (<see cref="InUseRetry"/>). Stateless and thread-safe.</summary>
-public sealed class FileDisk : IDisk, ISuffixSearch
+internal sealed class FileDisk : IDisk, ISuffixSearch
 {
 #pragma warning disable RS0030 // This is the real disk, which blocks its caller in real time anyway.
     private static readonly InUseRetry DirectoryRetry = new(Thread.Sleep);

@@ -4,7 +4,7 @@ namespace Barnabas.Storage.Disk;
 /// Everything that the storage needs from a file system, and its only way to the disk. <see cref="FileDisk"/> is the operating system's; tests use disks that
 /// fill up or fail. Thread-safe. Every failure is an <see cref="IOException"/>.
 /// </summary>
-public interface IDisk
+internal interface IDisk
 {
     /// <summary>Opens a file for reading and writing. With <paramref name="create"/>, creates it if it does not exist.</summary>
     IDiskFile Open(string path, bool create);

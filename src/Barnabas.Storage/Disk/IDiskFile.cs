@@ -6,7 +6,7 @@ namespace Barnabas.Storage.Disk;
 /// An open file of an <see cref="IDisk"/>. Reads and writes take an explicit position and may run at the same time.
 /// Every failure is an <see cref="IOException"/>.
 /// </summary>
-public interface IDiskFile : IDisposable
+internal interface IDiskFile : IDisposable
 {
     /// <summary>The handle that the operating system can send from directly, or null if there is none.</summary>
     SafeFileHandle? Handle { get; }

@@ -6,7 +6,7 @@ namespace Barnabas.Storage.Disk;
 /// How many files and connections this process may have open at the same time. The soft limit is raised to the hard limit at the start, so this
 /// is what <c>ulimit -Hn</c>, <c>LimitNOFILE</c> of systemd, or <c>--ulimit nofile</c> of a container allows.
 /// </summary>
-public static partial class OpenFileLimit
+internal static partial class OpenFileLimit
 {
     private const int ResourceOnLinux = 7;
     private const int ResourceOnMac = 8;

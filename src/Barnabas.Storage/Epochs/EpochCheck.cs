@@ -1,3 +1,4 @@
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Epochs;

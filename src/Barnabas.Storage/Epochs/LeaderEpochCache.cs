@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Barnabas.Storage.Checkpoints;
@@ -10,8 +9,7 @@ namespace Barnabas.Storage.Epochs;
 /// Maps the offsets of a log to the leader epochs that they were written in; epochs and start offsets both increase. Stored in the log's
 /// <c>leader-epoch-checkpoint</c>. Read by any thread; changed under the log's append lock.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LeaderEpochCache
+internal sealed class LeaderEpochCache
 {
     public const int UndefinedEpoch = -1;
 

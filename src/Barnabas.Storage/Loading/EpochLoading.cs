@@ -1,3 +1,4 @@
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Segments;

@@ -1,12 +1,12 @@
-using System.ComponentModel;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Loading;
 
 /// <summary>Where a partition log is, and what the checkpoints of its log directory say about it. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PartitionLogOptions
+internal sealed record PartitionLogOptions
 {
     public required TopicPartition TopicPartition { get; init; }
 

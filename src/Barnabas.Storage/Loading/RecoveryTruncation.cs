@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Barnabas.Storage.Loading;
 
 /// <summary>A segment whose end was truncated, because it held no complete and valid batch. Immutable.</summary>
@@ -9,5 +7,4 @@ namespace Barnabas.Storage.Loading;
 /// <param name="BytesTruncated">How many bytes were truncated, including deleted later segments.</param>
 /// <param name="SegmentsDeleted">How many later segments were deleted, because they cannot follow a gap.</param>
 /// <param name="Reason">What was wrong at that position.</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RecoveryTruncation(string File, long Position, long Offset, long BytesTruncated, int SegmentsDeleted, string Reason);
+internal sealed record RecoveryTruncation(string File, long Position, long Offset, long BytesTruncated, int SegmentsDeleted, string Reason);

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
 

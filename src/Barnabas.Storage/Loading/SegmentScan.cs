@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;

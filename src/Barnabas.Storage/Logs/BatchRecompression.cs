@@ -2,6 +2,7 @@ using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Walking;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Logs;

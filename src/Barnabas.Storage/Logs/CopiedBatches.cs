@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Logs;
 

@@ -1,6 +1,7 @@
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Logs;
 

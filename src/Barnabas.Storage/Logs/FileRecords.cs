@@ -1,19 +1,16 @@
 using System.Buffers;
-using System.ComponentModel;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Logs;
 using Barnabas.Storage.Segments;
 using Microsoft.Win32.SafeHandles;
 
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Logs;
 
 /// <summary>
 /// A range of a segment file with record batches. The last batch may be cut off, as in Kafka's fetch responses. Keeps the file open until it is disposed, even
 /// if the segment is deleted in the meantime. Otherwise immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FileRecords : FileRegionSource
+internal sealed class FileRecords : FileRegionSource
 {
     /// <summary>How many bytes are brought into memory at a time before they are sent.</summary>
     private const int PreparedAtOnce = 1 << 20;

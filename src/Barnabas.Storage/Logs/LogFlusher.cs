@@ -1,7 +1,7 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
-using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Logs;
 
 /// <summary>The result of a read. Immutable. The caller disposes <see cref="Records"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LogReadResult
+internal readonly record struct LogReadResult
 {
     /// <summary>None, OffsetOutOfRange, KafkaStorageError, or CorruptMessage if the batches at the offset are damaged.</summary>
     public ErrorCode ErrorCode { get; init; }

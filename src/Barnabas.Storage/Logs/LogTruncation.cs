@@ -1,7 +1,7 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
 

@@ -1,5 +1,5 @@
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Context;
-using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage.Logs;

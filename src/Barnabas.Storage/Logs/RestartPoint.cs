@@ -1,5 +1,4 @@
 using Barnabas.Storage.Checkpoints;
-using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Tiering.Catalog;
 

@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Loading;
 using Barnabas.Storage.Segments;

@@ -1,3 +1,5 @@
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;

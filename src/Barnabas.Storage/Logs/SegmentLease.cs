@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage.Logs;

@@ -1,7 +1,6 @@
 using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tiering.Catalog;

@@ -1,4 +1,5 @@
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 
 namespace Barnabas.Storage.Management;

@@ -1,3 +1,5 @@
+using Barnabas.Storage.Context;
+
 namespace Barnabas.Storage.Management;
 
 /// <summary>Partition directories that were renamed for deletion, and are deleted after <c>file.delete.delay.ms</c>. Thread-safe.</summary>

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Loading;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Management;

@@ -1,4 +1,5 @@
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Management;
 

@@ -1,23 +1,23 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Management;
+using Barnabas.Storage.Loading;
 using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Records;
 
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Management;
 
 /// <summary>
 /// All partition logs of a broker in its log directories. <see cref="Open"/> loads every log and recovers it if necessary, <see cref="Tick(long)"/> takes care of
 /// retention, flushing, checkpoints and delayed deletion, and <see cref="Shutdown"/> closes everything. A directory that fails goes offline with its logs; the
 /// others stay in use. Thread-safe; <see cref="Tick(long)"/> is called by one loop.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogManager : IDisposable
+internal sealed class LogManager : IDisposable
 {
     private readonly LogManagerOptions _options;
     private readonly StorageContext _context;

@@ -1,10 +1,10 @@
-using System.ComponentModel;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
 
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Management;
 
 /// <summary>The settings of a <see cref="LogManager"/>, with Kafka's names and defaults. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogManagerOptions
+internal sealed record LogManagerOptions
 {
     /// <summary><c>log.dirs</c></summary>
     public required IReadOnlyList<string> LogDirectories { get; init; }

@@ -4,6 +4,7 @@ using System.Text;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Storage.Management;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Management;
 

@@ -1,7 +1,9 @@
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Loading;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Management;
 

@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Producers;

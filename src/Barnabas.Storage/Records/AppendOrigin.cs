@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Records;
 
 /// <summary>Where appended batches come from, which decides how strictly they are checked.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum AppendOrigin : byte
+internal enum AppendOrigin : byte
 {
     /// <summary>A produce request: everything is checked.</summary>
     Client,

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Records;
 
 /// <summary>The result of an append. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct AppendResult
+internal readonly record struct AppendResult
 {
     private const long None = -1;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Records;
 
 /// <summary>The special timestamps of ListOffsets, each of which stands for a position in the log.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class ListOffsetsTimestamp
+internal static class ListOffsetsTimestamp
 {
     public const long Latest = -1;
     public const long Earliest = -2;

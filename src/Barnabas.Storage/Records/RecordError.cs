@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Records;
 
 /// <summary>A faulty record in a rejected batch. Immutable.</summary>
 /// <param name="BatchIndex">The index of the record in the batch.</param>
 /// <param name="Message">What is wrong with the record.</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RecordError(int BatchIndex, string Message);
+internal sealed record RecordError(int BatchIndex, string Message);

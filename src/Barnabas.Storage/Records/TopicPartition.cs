@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Globalization;
 
-namespace Barnabas.Storage;
+namespace Barnabas.Storage.Records;
 
 /// <summary>A partition of a topic. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct TopicPartition(string Topic, int Partition)
+internal readonly record struct TopicPartition(string Topic, int Partition)
 {
     /// <summary>The name of the partition directory, <c>topic-partition</c>.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Topic}-{Partition}");

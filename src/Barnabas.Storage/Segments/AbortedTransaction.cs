@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Barnabas.Storage.Segments;
 
 /// <summary>An aborted transaction as it is stored in the transaction index. Immutable.</summary>
@@ -7,5 +5,4 @@ namespace Barnabas.Storage.Segments;
 /// <param name="FirstOffset">Its first offset.</param>
 /// <param name="LastOffset">The offset of its abort marker.</param>
 /// <param name="LastStableOffset">The last stable offset when the marker was appended.</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct AbortedTransaction(long ProducerId, long FirstOffset, long LastOffset, long LastStableOffset);
+internal readonly record struct AbortedTransaction(long ProducerId, long FirstOffset, long LastOffset, long LastStableOffset);

@@ -1,3 +1,4 @@
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Storage.Segments;

@@ -4,7 +4,7 @@ namespace Barnabas.Testing.Disks;
 
 /// <summary>A file system in memory. Its files, flushed or not, exist as long as the object does. Thread-safe.</summary>
 /// <param name="time">The clock for the files' timestamps.</param>
-public sealed class MemoryDisk(TimeProvider time) : IDisk
+internal sealed class MemoryDisk(TimeProvider time) : IDisk
 {
     private const long NominalBytes = 1L << 40;
 

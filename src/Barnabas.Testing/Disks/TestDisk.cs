@@ -6,15 +6,18 @@ namespace Barnabas.Testing.Disks;
 /// A disk that a test can fill up or stall. Writes that no longer fit fail as on a full disk; while the disk is stalled, every operation that cannot be served
 /// from memory blocks. Thread-safe.
 /// </summary>
-/// <param name="disk">Holds the files.</param>
-public sealed class TestDisk(IDisk disk) : IDisk
+public sealed class TestDisk : IDisk
 {
     private const int NoSpace = 28;
 
+    private readonly IDisk _disk;
     private readonly ManualResetEventSlim _runs = new(initialState: true);
     private readonly TestPageCache _cache = new();
     private long _room = long.MaxValue;
     private int _flushes;
+
+    /// <param name="disk">Holds the files.</param>
+    internal TestDisk(IDisk disk) => _disk = disk;
 
     /// <summary>
     /// The number of bytes that can still be written. A larger write stores what fits and then fails. Reading and deleting still work.
@@ -54,10 +57,12 @@ public sealed class TestDisk(IDisk disk) : IDisk
     /// <summary>Like <see cref="OnWrite"/>, with the file's path and the position.</summary>
     internal Action<string, long>? OnWriteTo { get; set; }
 
-    public IDiskFile Open(string path, bool create)
+    IDiskFile IDisk.Open(string path, bool create) => Open(path, create);
+
+    internal IDiskFile Open(string path, bool create)
     {
         DiskWaits.Announce();
-        if (create && !disk.FileExists(path))
+        if (create && !_disk.FileExists(path))
         {
             if (Room <= 0)
             {
@@ -67,48 +72,48 @@ public sealed class TestDisk(IDisk disk) : IDisk
             _runs.Wait();
         }
 
-        return new TestFile(this, path, disk.Open(path, create));
+        return new TestFile(this, path, _disk.Open(path, create));
     }
 
-    public bool FileExists(string path) => disk.FileExists(path);
+    public bool FileExists(string path) => _disk.FileExists(path);
 
-    public long FileLength(string path) => disk.FileLength(path);
+    public long FileLength(string path) => _disk.FileLength(path);
 
-    public long LastModified(string path) => disk.LastModified(path);
+    public long LastModified(string path) => _disk.LastModified(path);
 
-    public void SetLastModified(string path, long milliseconds) => disk.SetLastModified(path, milliseconds);
+    public void SetLastModified(string path, long milliseconds) => _disk.SetLastModified(path, milliseconds);
 
-    public void DeleteFile(string path) => disk.DeleteFile(path);
+    public void DeleteFile(string path) => _disk.DeleteFile(path);
 
-    public void MoveFile(string from, string to) => disk.MoveFile(from, to);
+    public void MoveFile(string from, string to) => _disk.MoveFile(from, to);
 
-    public bool DirectoryExists(string path) => disk.DirectoryExists(path);
+    public bool DirectoryExists(string path) => _disk.DirectoryExists(path);
 
     public void CreateDirectory(string path)
     {
-        if (Room <= 0 && !disk.DirectoryExists(path))
+        if (Room <= 0 && !_disk.DirectoryExists(path))
         {
             throw Full();
         }
 
-        disk.CreateDirectory(path);
+        _disk.CreateDirectory(path);
     }
 
-    public void MoveDirectory(string from, string to) => disk.MoveDirectory(from, to);
+    public void MoveDirectory(string from, string to) => _disk.MoveDirectory(from, to);
 
-    public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
+    public void DeleteDirectory(string path) => _disk.DeleteDirectory(path);
 
-    public bool IsLink(string directory) => disk.IsLink(directory);
+    public bool IsLink(string directory) => _disk.IsLink(directory);
 
-    public string[] Files(string directory) => disk.Files(directory);
+    public string[] Files(string directory) => _disk.Files(directory);
 
-    public string[] Directories(string directory) => disk.Directories(directory);
+    public string[] Directories(string directory) => _disk.Directories(directory);
 
-    public IDisposable? TryLock(string path) => disk.TryLock(path);
+    public IDisposable? TryLock(string path) => _disk.TryLock(path);
 
     public (long Total, long Usable) Space(string path)
     {
-        var (total, usable) = disk.Space(path);
+        var (total, usable) = _disk.Space(path);
         return (total, Math.Min(usable, Room));
     }
 
@@ -118,7 +123,7 @@ public sealed class TestDisk(IDisk disk) : IDisk
         if (!IsTemporary)
         {
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
-            disk.SyncDirectory(path);
+            _disk.SyncDirectory(path);
 #pragma warning restore RS0030
         }
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
 using Barnabas.Protocol.Apis;
@@ -77,7 +78,7 @@ public sealed class FakeBroker : RecordedScript, IRequestProcessor, IAsyncDispos
     public void Start()
     {
         var options = new SocketServerOptions { ConnectionsMaxIdle = TimeSpan.Zero, Bind = _ports.Bind };
-        var server = new SocketServer(options, this, _cluster.Time, NullLogger<SocketServer>.Instance);
+        var server = new SocketServer(options, MemoryBudget.Unlimited(), this, _cluster.Time, NullLogger<SocketServer>.Instance);
         if (_overTcp)
         {
             server.Bind([_listener]);
@@ -106,7 +107,7 @@ public sealed class FakeBroker : RecordedScript, IRequestProcessor, IAsyncDispos
     /// <inheritdoc/>
     public override Task<FakeRequest> AskedAsync(ApiKey key, int count = 1) => _cluster.AskedAsync(request => request.BrokerId == Id && request.Key == key, count);
 
-    public void Process(InboundRequest request)
+    void IRequestProcessor.Process(InboundRequest request)
     {
         byte[] frame = request.Frame.ToArray();
         request.Release();

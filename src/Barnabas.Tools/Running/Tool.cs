@@ -5,7 +5,7 @@ using Barnabas.Tools.CommandLine;
 namespace Barnabas.Tools.Running;
 
 /// <summary>One of the tools, with its flags as properties. Created for one run.</summary>
-public abstract class Tool
+internal abstract class Tool
 {
     /// <summary>The name on the command line, such as <c>topics</c>.</summary>
     internal abstract string Name { get; }

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Barnabas.Tools.Running;
 
 /// <summary>Runs a tool as a process: on the standard streams, and with signals that stop it cleanly. Stateless.</summary>
-public static class ToolProcess
+internal static class ToolProcess
 {
     /// <summary>Runs one tool to completion.</summary>
     /// <returns>The exit code; 129 after SIGHUP, 130 after Ctrl-C, 143 after SIGTERM.</returns>

@@ -3,7 +3,7 @@ using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.ZooKeeper.Serving;
 using Barnabas.ZooKeeper.Tree;
 

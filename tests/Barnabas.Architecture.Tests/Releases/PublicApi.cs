@@ -5,7 +5,7 @@ using PublicApiGenerator;
 namespace Barnabas.Architecture.Tests.Releases;
 
 /// <summary>
-/// The types that an assembly offers, by name. As text, a type is a line and its members are indented lines below it. Names are written out, attributes left out.
+/// The types that assemblies offer, by name. As text, a type is a line and its members are indented lines below it. Names are written out, attributes left out.
 /// </summary>
 internal sealed partial class PublicApi
 {
@@ -13,17 +13,13 @@ internal sealed partial class PublicApi
 
     public IReadOnlyDictionary<string, PublicType> Types => _types;
 
-    /// <summary>What programs can use through a reference to this assembly: its own types and those that it forwards.</summary>
-    public static PublicApi Of(Assembly assembly)
+    /// <summary>Leaves out the generated requests and responses, which other tests compare with Kafka's schemas.</summary>
+    public static PublicApi Of(params IEnumerable<Assembly> assemblies)
     {
-        PublicApi api = OwnTypes(assembly);
-        foreach (IGrouping<Assembly, Type> forwarded in assembly.GetForwardedTypes().GroupBy(type => type.Assembly))
+        PublicApi api = new();
+        foreach (Assembly assembly in assemblies)
         {
-            PublicApi home = OwnTypes(forwarded.Key);
-            foreach (Type type in forwarded)
-            {
-                api._types[NameOf(type)] = home._types[NameOf(type)];
-            }
+            api.Read(assembly);
         }
 
         return api;
@@ -50,19 +46,17 @@ internal sealed partial class PublicApi
     public override string ToString() =>
         string.Concat(_types.Values.Select(type => $"{type.Declaration}\n{string.Concat(type.Members.Select(member => $"    {member}\n"))}"));
 
-    private static PublicApi OwnTypes(Assembly assembly)
+    private void Read(Assembly assembly)
     {
-        PublicApi api = new();
-        api.ReadSource(assembly.GeneratePublicApi(new ApiGeneratorOptions { IncludeAssemblyAttributes = false, DenyNamespacePrefixes = [] }));
+        var options = new ApiGeneratorOptions { IncludeAssemblyAttributes = false, DenyNamespacePrefixes = ["Barnabas.Protocol.Messages"] };
+        ReadSource(assembly.GeneratePublicApi(options));
         foreach (Type type in assembly.GetExportedTypes())
         {
-            if (api._types.TryGetValue(NameOf(type), out PublicType? described))
+            if (_types.TryGetValue(NameOf(type), out PublicType? described))
             {
                 described.Members.UnionWith(Unwritten(type));
             }
         }
-
-        return api;
     }
 
     /// <summary>Reads the generator's C#: a line ends a member, begins a scope, or goes on in the next line.</summary>

@@ -1,42 +1,38 @@
-using System.ComponentModel;
 using System.Reflection;
-using System.Text.Json;
-using Barnabas.Broker;
-using Barnabas.Broker.Requests;
 
 namespace Barnabas.Architecture.Tests.Releases;
 
-/// <summary>Programs keep working: what the packages of the last release offer is there today.</summary>
+/// <summary>The packages offer what their baseline lists, and nothing of how Barnabas works inside.</summary>
 public sealed class PublicApiTests
 {
-    public static TheoryData<string> Packages()
-    {
-        using JsonDocument packed = JsonDocument.Parse(Repository.Read("Packages.slnf"));
-        return [.. packed.RootElement.GetProperty("solution").GetProperty("projects").EnumerateArray().Select(project => Path.GetFileNameWithoutExtension(project.GetString()!.Replace('\\', '/')))
-            // The package of the tool offers commands, no library. Barnabas.Packages.Tests checks the one for Aspire.
-            .Where(static name => name is not ("Barnabas.Cli" or "Barnabas.Aspire.Hosting"))];
-    }
+    /// <summary>Barnabas.Packages.Tests checks the assembly for Aspire, which the first tier does not build.</summary>
+    private static readonly string[] WithPublicTypes =
+    [
+        "Barnabas.Broker", "Barnabas.Client", "Barnabas.Client.Hosting", "Barnabas.Client.Outbox", "Barnabas.Client.Schemas",
+        "Barnabas.Network", "Barnabas.Protocol", "Barnabas.Testing",
+    ];
 
-    /// <summary>They became public by accident, and go on working; a new one is internal.</summary>
+    private static IEnumerable<Assembly> Product =>
+        from folder in Directory.GetDirectories(Path.Combine(Repository.Root, "src"))
+        let name = Path.GetFileName(folder)
+        where name != "Barnabas.Aspire.Hosting"
+        select Assembly.Load(name == "Barnabas.Cli" ? "barnabas" : name);
+
     [Fact]
-    public void Handlers_of_requests_are_marked_as_ours() => Assert.All(
-        typeof(KafkaBroker).Assembly.GetExportedTypes().Where(type => type is { IsAbstract: false } && type.IsAssignableTo(typeof(IApiHandler))),
-        type => Assert.Equal(("BARNABAS001", EditorBrowsableState.Never), (type.GetCustomAttribute<ObsoleteAttribute>()?.DiagnosticId, type.GetCustomAttribute<EditorBrowsableAttribute>()?.State)));
+    public void Only_the_assemblies_for_users_have_public_types() => Assert.Equal(
+        WithPublicTypes,
+        Product.Where(static assembly => assembly.GetExportedTypes().Length > 0)
+            .Select(static assembly => assembly.GetName().Name)
+            .Order(StringComparer.Ordinal));
 
-    [Theory]
-    [InlineData("Barnabas.Coordination")]
-    [InlineData("Barnabas.Metadata")]
-    [InlineData("Barnabas.Raft")]
-    [InlineData("Barnabas.Storage")]
-    public void Below_the_broker_only_the_disk_is_meant_for_users(string package) => Assert.DoesNotContain(
-        Assembly.Load(package).GetExportedTypes(),
-        type => type is { IsNested: false, Namespace: not "Barnabas.Storage.Disk" } && type.GetCustomAttribute<ObsoleteAttribute>()?.DiagnosticId != "BARNABAS001");
+    [Fact]
+    public void No_type_is_forwarded_or_obsolete() => Assert.Empty(Product.SelectMany(static assembly => assembly.GetForwardedTypes().Concat(
+        assembly.GetExportedTypes().Where(static type => !type.IsByRefLike && type.IsDefined(typeof(ObsoleteAttribute))))));
 
-    [Theory]
-    [MemberData(nameof(Packages))]
-    public void What_a_package_offered_it_still_offers(string package)
+    [Fact]
+    public void What_the_packages_offered_they_still_offer()
     {
-        PublicApi today = PublicApi.Of(Assembly.Load(package));
-        Released.Compare($"api/{package}.txt", today.ToString(), released => ApiBreaks.Between(PublicApi.Parse(released), today));
+        PublicApi today = PublicApi.Of(WithPublicTypes.Select(Assembly.Load));
+        Released.Compare("api.txt", today.ToString(), released => ApiBreaks.Between(PublicApi.Parse(released), today));
     }
 }

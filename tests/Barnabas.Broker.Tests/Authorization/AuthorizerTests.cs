@@ -6,6 +6,7 @@ using Barnabas.Broker.Changes;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.Tests.Requests;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
@@ -204,7 +205,7 @@ public sealed class AuthorizerTests
         var configuration = BrokerConfiguration.Parse(settings.Concat([("node.id", "1"), ("authorizer.class.name", AuthorizerSettings.StandardAuthorizer)]).ToDictionary());
         var client = new ClientConnection("PLAINTEXT", new IPEndPoint(IPAddress.Parse(address), 1)) { Principal = KafkaPrincipal.User(user) };
         var audit = LoggerLevels.Of(_audit).CreateLogger(AuditLog.Name);
-        return new(ApiKey.Produce, 0, 1, "test", client) { Authorizer = new Authorizer(AuthorizerSettings.Of(configuration)!, () => _image, audit) };
+        return new(ApiKey.Produce, 0, 1, "test", client, origin: null, HandlerCalls.Threads) { Authorizer = new Authorizer(AuthorizerSettings.Of(configuration)!, () => _image, audit) };
     }
 
     private sealed class ForgetfulHandler : ApiHandler<ListGroupsRequest, ListGroupsResponse>

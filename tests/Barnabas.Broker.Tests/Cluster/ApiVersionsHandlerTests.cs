@@ -1,4 +1,4 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Discovery;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Broker.Topics;
@@ -17,7 +17,7 @@ public sealed class ApiVersionsHandlerTests
     public ApiVersionsHandlerTests()
     {
         HandlerTable? table = null;
-        _handler = new(() => table!, () => _controller.Image);
+        _handler = new(() => table!, () => _controller.Image, kraftVersion: static () => 0);
         table = new([_handler, new CreateTopicsHandler(_controller, TimeProvider.System)]);
     }
 
@@ -69,14 +69,14 @@ public sealed class ApiVersionsHandlerTests
         var connection = new ClientConnection(InMemoryController.Listener, null);
         using var body = new MessageWriter();
         new ApiVersionsRequest { ClientSoftwareName = "a", ClientSoftwareVersion = "apache-kafka-java-4.3.0" }.Encode(body, 3);
-        await _handler.HandleAsync(new(ApiKey.ApiVersions, 3, 1, null, connection), body.WrittenMemory);
+        await _handler.HandleAsync(new(ApiKey.ApiVersions, 3, 1, null, connection, origin: null, HandlerCalls.Threads), body.WrittenMemory);
         Assert.Equal(("a", "apache-kafka-java-4.3.0"), (connection.SoftwareName, connection.SoftwareVersion));
     }
 
     [Fact]
     public async Task Version_from_the_future_is_answered_in_version_0_with_the_range_of_this_api()
     {
-        var context = new RequestContext(ApiKey.ApiVersions, 0, 1, null, new(InMemoryController.Listener, null)) { IsUnsupportedVersion = true };
+        var context = new RequestContext(ApiKey.ApiVersions, 0, 1, null, new(InMemoryController.Listener, null), origin: null, HandlerCalls.Threads) { IsUnsupportedVersion = true };
         var response = await _handler.HandleAsync(context, ReadOnlyMemory<byte>.Empty);
         using var bytes = new MessageWriter();
         response!.Encode(bytes, 0);

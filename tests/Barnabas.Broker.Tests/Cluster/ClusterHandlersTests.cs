@@ -1,4 +1,6 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Discovery;
+using Barnabas.Broker.Quorum;
+using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

@@ -4,7 +4,7 @@ using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Records;
 using Barnabas.Raft.Log;
-using Barnabas.Raft.Quorum;
+using Barnabas.Raft.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Cluster;

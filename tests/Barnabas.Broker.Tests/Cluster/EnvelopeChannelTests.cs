@@ -1,6 +1,7 @@
 using System.Net;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.Tests.Requests;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
@@ -17,7 +18,7 @@ public sealed class EnvelopeChannelTests
         var channel = new ScriptedChannel();
         var time = new ImmediateTime();
         var client = new ClientConnection("SASL", new IPEndPoint(IPAddress.Parse("::ffff:10.0.0.7"), 1)) { Principal = KafkaPrincipal.User("a") with { IsByToken = true } };
-        var controller = new RemoteController(channel, new(Threads.System, time), time).For(new(ApiKey.UpdateFeatures, 2, 7, "test", client));
+        var controller = new RemoteController(channel, new(Threads.System, time), time).For(new(ApiKey.UpdateFeatures, 2, 7, "test", client, origin: null, HandlerCalls.Threads));
 
         var updating = controller.UpdateFeaturesAsync(new(), 2);
         await channel.AnswerAsync<EnvelopeRequest>(new EnvelopeResponse { ErrorCode = ErrorCode.NotController });

@@ -1,9 +1,9 @@
 using System.Collections;
-using Barnabas.Broker.Cluster;
-using Barnabas.Broker.Configs;
 using Barnabas.Broker.Controllers;
+using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Quorum;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Broker.Topics;

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.Tests.Requests;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
 
@@ -16,7 +17,7 @@ internal sealed class HandlerChannel(params IApiHandler[] handlers) : IControlle
         var handler = _handlers.Find(key)!;
         using var body = new MessageWriter();
         request(handler.HighestVersion).Encode(body, handler.HighestVersion);
-        var context = new RequestContext(key, handler.HighestVersion, 1, "broker", new("CONTROLLER", null));
+        var context = new RequestContext(key, handler.HighestVersion, 1, "broker", new("CONTROLLER", null), origin: null, HandlerCalls.Threads);
         var response = await handler.HandleAsync(context, body.WrittenMemory.ToArray());
         using var answer = new MessageWriter();
         response!.Encode(answer, handler.HighestVersion);

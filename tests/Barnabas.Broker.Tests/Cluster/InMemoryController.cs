@@ -1,6 +1,6 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Metadata;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Features;

@@ -10,7 +10,8 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Management;
 using Barnabas.Threading;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,11 +1,11 @@
-using Barnabas.Broker.Cluster;
-using Barnabas.Broker.Configs;
 using Barnabas.Broker.Controllers;
+using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Membership;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Publishing;
+using Barnabas.Broker.Quorum;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Control.Configs;
@@ -42,12 +42,17 @@ public sealed class RemoteControllerTests
         _metadata.OnMetadataChange(new(new(MetadataImage.Empty), node.Image));
         node.Published = _unread.Enqueue;
         var loggers = new LoggerConfigs(LoggerLevels.Of(NullLoggerFactory.Instance));
+        var check = new AlterationCheck(InMemoryController.Identity, () => node.Image, () => node.Configuration, loggers)
+        {
+            ErrorOf = static _ => null,
+        };
+        var alterer = new ConfigAlterer(check, () => node.Configuration, loggers, _time);
         var channel = new HandlerChannel(
             new CreateTopicsHandler(node, _time),
             new DeleteTopicsHandler(node, _time),
             new CreatePartitionsHandler(node, _time),
-            new AlterConfigsHandler(InMemoryController.Identity, node, () => node.Image, () => node.Configuration, loggers, _time),
-            new IncrementalAlterConfigsHandler(InMemoryController.Identity, node, () => node.Image, () => node.Configuration, loggers, _time),
+            new AlterConfigsHandler(node, alterer),
+            new IncrementalAlterConfigsHandler(node, alterer),
             new UpdateFeaturesHandler(node, _time),
             new AllocateProducerIdsHandler(node),
             new BrokerRegistrationHandler(InMemoryController.Identity, node),

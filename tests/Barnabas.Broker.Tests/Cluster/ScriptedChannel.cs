@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Configs;
 using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Tests.Cluster;
@@ -37,18 +36,19 @@ public sealed class AlterConfigsHandlersTests
 
     private IncrementalAlterConfigsHandler IncrementalHandler => IncrementalHandlerOf(isOfController: false);
 
-    private IncrementalAlterConfigsHandler IncrementalHandlerOf(bool isOfController)
+    private IncrementalAlterConfigsHandler IncrementalHandlerOf(bool isOfController) => new(_controller, AltererOf(isOfController));
+
+    private ConfigAlterer AltererOf(bool isOfController)
     {
         var check = new AlterationCheck(InMemoryController.Identity, () => _controller.Image, () => _controller.Configuration, _loggers)
         {
             IsOfController = isOfController,
             ErrorOf = static _ => null,
         };
-        return new(_controller, new ConfigAlterer(check, () => _controller.Configuration, _loggers, TimeProvider.System));
+        return new ConfigAlterer(check, () => _controller.Configuration, _loggers, TimeProvider.System);
     }
 
-    private AlterConfigsHandler Handler =>
-        new(InMemoryController.Identity, _controller, () => _controller.Image, () => _controller.Configuration, _loggers, TimeProvider.System);
+    private AlterConfigsHandler Handler => new(_controller, AltererOf(isOfController: false));
 
     [Fact]
     public async Task Keys_are_set_appended_to_subtracted_from_and_deleted()

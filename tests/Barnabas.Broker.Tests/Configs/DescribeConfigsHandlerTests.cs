@@ -1,5 +1,5 @@
-using Barnabas.Broker.Configs;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Protocol.Errors;

@@ -1,5 +1,5 @@
 using Barnabas.Broker.Configuration;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 
 namespace Barnabas.Broker.Tests.Configuration;
 

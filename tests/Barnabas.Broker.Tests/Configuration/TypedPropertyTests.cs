@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 using Barnabas.Broker.Configuration;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 
 namespace Barnabas.Broker.Tests.Configuration;
 

@@ -46,7 +46,7 @@ public sealed class CredentialTests
         new CreateDelegationTokenRequest().Encode(body, 3);
         var handler = new CreateDelegationTokenHandler(_cluster, new(secret, 1000, 1000));
 
-        var response = (CreateDelegationTokenResponse?)await handler.HandleAsync(new(handler.Key, 3, 1, "test", client), body.WrittenMemory);
+        var response = (CreateDelegationTokenResponse?)await handler.HandleAsync(new(handler.Key, 3, 1, "test", client, origin: null, HandlerCalls.Threads), body.WrittenMemory);
         Assert.Equal((expected, expected == ErrorCode.None ? 1 : 0), (response!.ErrorCode, _cluster.Image.DelegationTokens.Tokens.Count));
     }
 

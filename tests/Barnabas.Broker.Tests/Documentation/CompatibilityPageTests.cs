@@ -1,4 +1,3 @@
-using Barnabas.Broker.Documentation;
 using Barnabas.Broker.Tests.Embedding;
 
 namespace Barnabas.Broker.Tests.Documentation;

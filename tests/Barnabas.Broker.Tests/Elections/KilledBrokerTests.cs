@@ -1,8 +1,10 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Elections;

@@ -2,12 +2,17 @@ using System.Threading.Channels;
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.Tests.Requests;
+using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
+using Barnabas.Simulation.Replication;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -54,7 +59,7 @@ public sealed class ConcurrentFetchTests : IDisposable
         var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
         var throttle = new ReplicationThrottle(new(samples: 11, sampleMs: 1000), _time);
         _handler = new(
-            new(table), new(10, _time, new Random(1)), converter, new(static _ => 1), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
+            new(table), new(10, MemoryBudget.Unlimited(), _time, new Random(1)), converter, new(static _ => 1), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
 
         using var batch = new RecordBatchBuilder(new());
         batch.Append(_time.GetUtcNow().ToUnixTimeMilliseconds(), null, new byte[10]);
@@ -156,7 +161,7 @@ public sealed class ConcurrentFetchTests : IDisposable
     {
         using var body = new MessageWriter();
         request.Encode(body, _handler.HighestVersion);
-        var context = new RequestContext(_handler.Key, _handler.HighestVersion, 1, "test", new("PLAINTEXT", null));
+        var context = new RequestContext(_handler.Key, _handler.HighestVersion, 1, "test", new("PLAINTEXT", null), origin: null, HandlerCalls.Threads);
         var response = Assert.IsType<FetchResponse>(await _handler.HandleAsync(context, body.WrittenMemory.ToArray()));
         await Task.Yield();
         Assert.Equal(ErrorCode.None, response.ErrorCode);

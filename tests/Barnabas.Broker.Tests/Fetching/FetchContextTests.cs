@@ -1,11 +1,13 @@
 using Barnabas.Broker.Fetching;
+using Barnabas.Broker.Partitions;
+using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Tests.Fetching;
 
 public sealed class FetchContextTests
 {
-    private readonly FetchSessionCache _cache = new(slots: 1, TimeProvider.System, new Random(1));
+    private readonly FetchSessionCache _cache = new(slots: 1, MemoryBudget.Unlimited(), TimeProvider.System, new Random(1));
     private readonly FetchKey _key = FetchKey.ById(Guid.NewGuid(), 0);
     private readonly int _id;
 
@@ -54,7 +56,7 @@ public sealed class FetchContextTests
     private IReadOnlyList<FetchedPartition> Continue(int epoch, FetchedPartition[] partitions, params FetchKey[] forgotten)
     {
         var request = new FetchSessionRequest(_id, epoch, UsesTopicIds: true, IsFromFollower: false, partitions, forgotten);
-        Assert.Equal(ErrorCode.None, FetchContext.Resolve(_cache, request, out var context));
-        return context!.Partitions;
+        Assert.Equal(ErrorCode.None, FetchContext.Resolve(_cache, request, out _));
+        return [.. _cache.Find(_id)!.Partitions];
     }
 }

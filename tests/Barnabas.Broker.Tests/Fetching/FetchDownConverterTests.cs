@@ -1,4 +1,5 @@
 using Barnabas.Broker.Fetching;
+using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Fetching;
+using Barnabas.Memory;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Broker.Tests.Fetching;
@@ -10,7 +11,7 @@ public sealed class FetchSessionCacheTests
     {
         FakeTimeProvider time = new();
         SteppedWallClock clock = new(time);
-        FetchSessionCache cache = new(slots: 1, clock, new Random(1));
+        FetchSessionCache cache = new(slots: 1, MemoryBudget.Unlimited(), clock, new Random(1));
         Assert.NotNull(cache.TryCreate([], usesTopicIds: true, isFromFollower: false));
 
         clock.Step(TimeSpan.FromHours(1));
@@ -25,7 +26,7 @@ public sealed class FetchSessionCacheTests
     public void Followers_have_a_bounded_number_of_slots_and_evict_no_consumer()
     {
         FakeTimeProvider time = new();
-        FetchSessionCache cache = new(slots: 2, time, new Random(1));
+        FetchSessionCache cache = new(slots: 2, MemoryBudget.Unlimited(), time, new Random(1));
         FetchSession[] consumers = [Create(cache, isFromFollower: false)!, Create(cache, isFromFollower: false)!];
         time.Advance(TimeSpan.FromMilliseconds(FetchSessionCache.EvictionMs + 1));
 
@@ -43,7 +44,7 @@ public sealed class FetchSessionCacheTests
     public void Abandoned_sessions_of_followers_do_not_pile_up()
     {
         FakeTimeProvider time = new();
-        FetchSessionCache cache = new(slots: 2, time, new Random(1));
+        FetchSessionCache cache = new(slots: 2, MemoryBudget.Unlimited(), time, new Random(1));
         for (int restart = 0; restart < 5; restart++)
         {
             Assert.NotNull(Create(cache, isFromFollower: true));
@@ -55,7 +56,7 @@ public sealed class FetchSessionCacheTests
 
     [Fact]
     public void Without_slots_a_follower_gets_no_session() =>
-        Assert.Null(Create(new FetchSessionCache(slots: 0, new FakeTimeProvider(), new Random(1)), isFromFollower: true));
+        Assert.Null(Create(new FetchSessionCache(slots: 0, MemoryBudget.Unlimited(), new FakeTimeProvider(), new Random(1)), isFromFollower: true));
 
     private static FetchSession? Create(FetchSessionCache cache, bool isFromFollower) =>
         cache.TryCreate([], usesTopicIds: true, isFromFollower);

@@ -1,12 +1,17 @@
 using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.Tests.Requests;
+using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
+using Barnabas.Simulation.Replication;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -37,7 +42,7 @@ public sealed class QuietPartitionsTests : IDisposable
         _logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(_time, new Random(1)) { Disk = new MemoryDisk(_time) } });
         var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
         var throttle = new ReplicationThrottle(new(samples: 11, sampleMs: 1000), _time);
-        _handler = new(new(_table), new(Slots, _time, new Random(1)), converter, new(ActiveEpochOf), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
+        _handler = new(new(_table), new(Slots, MemoryBudget.Unlimited(), _time, new Random(1)), converter, new(ActiveEpochOf), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
     }
 
     [Theory]
@@ -319,7 +324,7 @@ public sealed class QuietPartitionsTests : IDisposable
 
         public async Task<FetchResponse> AskAsync(byte[] request)
         {
-            var context = new RequestContext(test._handler.Key, test._handler.HighestVersion, 1, "test", new("PLAINTEXT", null));
+            var context = new RequestContext(test._handler.Key, test._handler.HighestVersion, 1, "test", new("PLAINTEXT", null), origin: null, HandlerCalls.Threads);
             var response = Assert.IsType<FetchResponse>(await test._handler.HandleAsync(context, request).ConfigureAwait(false));
             Assert.Equal(ErrorCode.None, response.ErrorCode);
             _id = response.SessionId;

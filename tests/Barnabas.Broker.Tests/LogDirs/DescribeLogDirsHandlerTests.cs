@@ -3,7 +3,8 @@ using Barnabas.Broker.LogDirs;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.Tests.LogDirs;
 

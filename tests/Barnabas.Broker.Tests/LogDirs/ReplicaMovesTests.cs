@@ -3,7 +3,9 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Background;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 using Barnabas.Testing.Time;
 
@@ -19,7 +21,7 @@ public sealed class ReplicaMovesTests
         using var logs = LogManager.Open(new() { LogDirectories = ["/a", "/b"], Context = new(time, new Random(1)) { Disk = new MemoryDisk(time) } });
         var (id, topicId) = (new TopicPartition("t", 0), Guid.NewGuid());
         var partitions = new PartitionTable();
-        partitions.Put(id.Topic, topicId, [new(id, topicId, 1, logs.GetOrCreate(id, topicId, LogConfig.Default, logs.Directories[0]))], []);
+        partitions.Put(id.Topic, topicId, [SoleReplica.Of(logs.GetOrCreate(id, topicId, LogConfig.Default, logs.Directories[0]), topicId)], []);
         var moved = new TaskCompletionSource<Partition>(TaskCreationOptions.RunContinuationsAsynchronously);
         var lines = new LogLines();
         await using var tasks = TestTasks.On(time, lines);

@@ -9,7 +9,7 @@ using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing.Clusters;
 using Barnabas.Testing.Disks;

@@ -8,7 +8,8 @@ using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Configuration;
 
 namespace Barnabas.Broker.Tests.LogDirs;
 

@@ -4,7 +4,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Background;
 using Barnabas.Metadata.Images;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Maintenance;

@@ -1,8 +1,9 @@
 using System.Threading.Channels;
 using Barnabas.Broker.Maintenance;
 using Barnabas.Broker.Tests.Background;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
 using Barnabas.Testing.Disks;
 using Barnabas.Testing.Time;
 

@@ -1,5 +1,5 @@
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Metadata.Images;

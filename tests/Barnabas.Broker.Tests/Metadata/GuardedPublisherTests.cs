@@ -1,4 +1,3 @@
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Metadata.Images;

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Metadata.Images;
 using Barnabas.Threading;

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;

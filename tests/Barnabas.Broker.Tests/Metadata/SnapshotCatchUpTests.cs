@@ -1,4 +1,5 @@
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;

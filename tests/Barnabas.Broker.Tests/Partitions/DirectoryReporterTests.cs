@@ -1,8 +1,9 @@
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Cluster;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Partitions;

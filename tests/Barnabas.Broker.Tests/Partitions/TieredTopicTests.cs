@@ -3,7 +3,9 @@ using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Partitions;

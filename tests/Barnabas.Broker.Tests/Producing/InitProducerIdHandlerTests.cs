@@ -1,8 +1,12 @@
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Requests;
+using Barnabas.Broker.Transactions;
+using Barnabas.Coordination.Transactions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Threading;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Producing;
 
@@ -11,7 +15,13 @@ public sealed class InitProducerIdHandlerTests
     private readonly InMemoryController _controller = new();
     private readonly InitProducerIdHandler _handler;
 
-    public InitProducerIdHandlerTests() => _handler = new(new(_controller, InMemoryController.Identity, () => _controller.Image));
+    public InitProducerIdHandlerTests()
+    {
+        int broker = InMemoryController.Identity.NodeId;
+        var ids = new ProducerIdAllocator(
+            _controller, broker, () => _controller.Image.Cluster.Broker(broker)?.Epoch ?? -1, Threads.System, NullLogger.Instance);
+        _handler = new(ids, static (_, _) => Task.FromResult(new ProducerAnswer(ErrorCode.UnsupportedVersion)));
+    }
 
     [Fact]
     public async Task Ids_rise_and_take_a_block_from_the_controller_each_thousand()

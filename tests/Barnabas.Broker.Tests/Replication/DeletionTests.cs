@@ -1,11 +1,12 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
+using Barnabas.Simulation.Replication;
 using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.Replication;

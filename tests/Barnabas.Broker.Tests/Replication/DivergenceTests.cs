@@ -5,6 +5,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
+using Barnabas.Simulation.Replication;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
@@ -129,7 +130,7 @@ public sealed class DivergenceTests : IDisposable
     {
         var asked = new FetchedPartition(FetchKey.ByName("t", 0)) { CurrentLeaderEpoch = Epoch, FetchOffset = offset, LastFetchedEpoch = lastEpoch };
         var result = _leader.Read(asked, 0, atLeastOneBatch: false, new FetchLimits(0, 0, IsolationLevel.ReadUncommitted, AtLeastOneBatch: false, replica));
-        FetchReader.Release([(asked, result)]);
+        FetchReader.ReleaseRecords([(asked, result)]);
         return result;
     }
 }

@@ -1,8 +1,9 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
+using Barnabas.Simulation.Replication;
 using Barnabas.Storage;
+using Barnabas.Storage.Loading;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
 

@@ -1,9 +1,8 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 
 namespace Barnabas.Broker.Tests.Replication;

@@ -1,9 +1,12 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Simulation.Replication;
 using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Loading;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
 

@@ -3,7 +3,9 @@ using Barnabas.Broker.Replication;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
+using Barnabas.Simulation.Replication;
 using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
 
@@ -138,13 +140,13 @@ public sealed class FollowerLogTests : IDisposable
     [Fact]
     public async Task Record_that_was_truncated_between_two_terms_as_leader_is_not_acknowledged()
     {
-        _partition.Lead(Epoch + 1, inSyncReplicas: 1);
+        _partition.LeadAlone(Epoch + 1, broker: 2);
         AppendResult lost = _partition.Append(Batch(0, 1));
         _partition.Follow(new() { Replicas = [1, 2], Directories = [Guid.Empty, Guid.Empty], Isr = [1], Leader = 1, LeaderEpoch = Epoch + 2, PartitionEpoch = 2 });
         _partition.AsFollower.Truncate(0, Epoch + 2);
-        _partition.Lead(Epoch + 3, inSyncReplicas: 1);
+        _partition.LeadAlone(Epoch + 3, broker: 2);
         AppendResult kept = _partition.Append(Batch(0, 1));
-        _partition.Lead(Epoch + 4, inSyncReplicas: 1);
+        _partition.LeadAlone(Epoch + 4, broker: 2);
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, await _partition.WhenCommittedAsync(lost, TimeSpan.Zero));
         Assert.Equal(ErrorCode.None, await _partition.WhenCommittedAsync(kept, TimeSpan.Zero));

@@ -3,6 +3,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Simulation.Replication;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;

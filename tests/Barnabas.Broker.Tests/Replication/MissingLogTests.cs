@@ -1,7 +1,7 @@
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Replication;

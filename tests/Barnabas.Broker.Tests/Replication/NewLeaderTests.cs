@@ -4,7 +4,9 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Simulation.Replication;
 using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
 
@@ -159,7 +161,7 @@ public sealed class NewLeaderTests : IDisposable
         var limits = new FetchLimits(0, 0, IsolationLevel.ReadUncommitted, AtLeastOneBatch: false, replica)
         { Rack = rack, MayReadFollowers = rack is not null };
         var result = _partition.Read(asked, 0, atLeastOneBatch: false, limits);
-        FetchReader.Release([(asked, result)]);
+        FetchReader.ReleaseRecords([(asked, result)]);
         return result;
     }
 }

@@ -4,9 +4,12 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
+using Barnabas.Simulation.Replication;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
 

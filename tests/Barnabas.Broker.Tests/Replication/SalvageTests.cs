@@ -1,6 +1,7 @@
 using Barnabas.Broker.Replication;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;

@@ -1,8 +1,12 @@
-using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Records;
+using Barnabas.Simulation.Replication;
 using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
 

@@ -67,8 +67,8 @@ public sealed class TombstoneHoldsTests
         var follower = await site.StartBrokerAsync(2);
         await CreateAsync(leader, 1, 2);
         await WriteAsync(leader, Key, "old");
-        var context = new Storage.StorageContext(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System) };
-        using var logs = Storage.LogManager.Open(new() { LogDirectories = ["/a", "/b"], Context = context });
+        var context = new Storage.Context.StorageContext(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System) };
+        using var logs = Storage.Management.LogManager.Open(new() { LogDirectories = ["/a", "/b"], Context = context });
         var id = ReplicaOn(leader).Id;
         bool MayExpire(KafkaBroker broker, bool hasController) =>
             new TombstoneHolds(broker.Partitions, logs, () => broker.Image, () => hasController).MayExpire(id);

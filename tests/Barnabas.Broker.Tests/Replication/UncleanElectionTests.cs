@@ -2,6 +2,7 @@ using Barnabas.Broker.Replication;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 

@@ -1,11 +1,11 @@
-using Barnabas.Broker.Partitions;
-using Barnabas.Broker.Producing;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Tests.Background;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Transactions;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Management;
 using Barnabas.Testing.Disks;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -44,7 +44,7 @@ public sealed class UnexpectedFailureTests
         var controller = new InMemoryController();
         var topic = controller.Create("orders");
         using var logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(TimeProvider.System, new Random(1)) { Disk = new MemoryDisk(TimeProvider.System) } });
-        var partition = new Partition(new("orders", 0), topic.Id, 1, logs.GetOrCreate(new("orders", 0), topic.Id, LogConfig.Default));
+        var partition = SoleReplica.Of(logs.GetOrCreate(new("orders", 0), topic.Id, LogConfig.Default), topic.Id);
         int attempts = 0;
         await using var tasks = TestTasks.On(TimeProvider.System);
         var proposals = new IsrProposals(
@@ -65,7 +65,12 @@ public sealed class UnexpectedFailureTests
     {
         var controller = new InMemoryController();
         int attempts = 0;
-        var ids = new ProducerIdAllocator(controller, InMemoryController.Identity, () => attempts++ == 0 ? throw new InvalidOperationException("a bug") : controller.Image);
+        var ids = new ProducerIdAllocator(
+            controller,
+            InMemoryController.Identity.NodeId,
+            () => attempts++ == 0 ? throw new InvalidOperationException("a bug") : controller.Image.Cluster.Broker(InMemoryController.Identity.NodeId)!.Epoch,
+            Threading.Threads.System,
+            NullLogger.Instance);
 
         Assert.Equal((ErrorCode.CoordinatorLoadInProgress, -1), await ids.NextAsync());
         Assert.Equal((ErrorCode.None, 0), await ids.NextAsync());

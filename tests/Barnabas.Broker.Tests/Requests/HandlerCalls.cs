@@ -1,12 +1,16 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Disk;
 
 namespace Barnabas.Broker.Tests.Requests;
 
 /// <summary>Asks a handler as a client would: request and response go through their bytes, so both must have a form in the version.</summary>
 internal static class HandlerCalls
 {
+    /// <summary>For the slow work of handlers that run without a broker.</summary>
+    public static DiskThreads Threads { get; } = new(Threading.Threads.System, "disk", static () => 8);
+
     public static async Task<TResponse> AskAsync<TRequest, TResponse>(
         this ApiHandler<TRequest, TResponse> handler,
         short version,
@@ -19,7 +23,7 @@ internal static class HandlerCalls
         Assert.InRange(version, handler.LowestVersion, handler.HighestVersion);
         using var body = new MessageWriter();
         request.Encode(body, version);
-        var context = new RequestContext(handler.Key, version, 1, "test", connection ?? new ClientConnection(listener, null));
+        var context = new RequestContext(handler.Key, version, 1, "test", connection ?? new ClientConnection(listener, null), origin: null, Threads);
         var response = await handler.HandleAsync(context, body.WrittenMemory.ToArray());
         Assert.NotNull(response);
         using var answer = new MessageWriter();

@@ -4,6 +4,9 @@ using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Records;
 using Barnabas.Testing.Disks;
 using Microsoft.Extensions.Time.Testing;
 
@@ -44,8 +47,8 @@ internal sealed class SlowDisk : IDisposable
             Config = change is null ? LogConfig.Default : change(LogConfig.Default),
             HadCleanShutdown = true,
         });
-        var partition = new Partition(id, Guid.CreateVersion7(_time.GetUtcNow()), 1, log);
-        partition.Lead(0, 1);
+        var partition = SoleReplica.Of(log, Guid.CreateVersion7(_time.GetUtcNow()));
+        partition.LeadAlone(0);
         Partitions.Put(topic, partition.TopicId, [partition], []);
         return partition;
     }
@@ -74,7 +77,7 @@ internal sealed class SlowDisk : IDisposable
             body = writer.WrittenMemory.ToArray();
         }
 
-        var context = new RequestContext(handler.Key, version, 1, "test", new ClientConnection("PLAINTEXT", null)) { Threads = _storage.Threads };
+        var context = new RequestContext(handler.Key, version, 1, "test", new ClientConnection("PLAINTEXT", null), origin: null, _storage.Threads);
         var asking = Task.Factory.StartNew(() => handler.HandleAsync(context, body).AsTask(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         return await asking.WaitAsync(Patience);
     }

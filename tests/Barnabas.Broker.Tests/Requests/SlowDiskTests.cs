@@ -1,10 +1,18 @@
 using Barnabas.Broker.Fetching;
-using Barnabas.Broker.Offsets;
+using Barnabas.Broker.Listeners;
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Producing;
+using Barnabas.Broker.Quotas;
+using Barnabas.Broker.Replication;
+using Barnabas.Client.Consuming.Fetching;
+using Barnabas.Coordination.Transactions;
+using Barnabas.Memory;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
+using Barnabas.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Requests;
@@ -21,8 +29,25 @@ public sealed class SlowDiskTests : IDisposable
 
     public SlowDiskTests()
     {
-        _produce = new(_disk.Partitions);
-        _fetch = new(new(_disk.Partitions), new(10, TimeProvider.System, new Random(1)), new(NullLogger<FetchDownConverter>.Instance), int.MaxValue, TimeProvider.System);
+        var hints = new LeaderHints(static () => MetadataImage.Empty);
+        _produce = new(
+            _disk.Partitions,
+            new WriteHold(Threads.System),
+            static (_, _) => Task.FromResult(PartitionsAnswer.Refused(ErrorCode.InvalidTxnState)),
+            static (_, _, _) => throw new InvalidOperationException("No topic has a schema."),
+            hints,
+            new StalledAppends(Threads.System, TimeProvider.System, queuedRequests: int.MaxValue, queuedBytes: -1),
+            new RefusedSequences(MemoryBudget.Unlimited()),
+            static (_, _) => true);
+        _fetch = new(
+            new FetchReader(_disk.Partitions),
+            new FetchSessionCache(10, MemoryBudget.Unlimited(), TimeProvider.System, new Random(1)),
+            new FetchDownConverter(NullLogger<FetchDownConverter>.Instance),
+            new FollowerPolls(static _ => null),
+            new ReplicationThrottle(new SampledRate(samples: 11, sampleMs: 1000), TimeProvider.System),
+            hints,
+            int.MaxValue,
+            TimeProvider.System);
     }
 
     public void Dispose() => _disk.Dispose();

@@ -247,7 +247,7 @@ public sealed class ShareDeliveryTests : IDisposable
             Assert.Equal(ErrorCode.None, _bench.Partition.Log.AppendAsFollower(batch.ToArray(), 1).ErrorCode);
         }
 
-        _bench.Partition.Lead(2, 1);
+        _bench.Partition.LeadAlone(2);
         Assert.Equal("0-5#1", await _a.PollAsync());
         await _a.AcknowledgeAsync(0, 5, Accept, Gap, Gap, Gap, Gap, Accept);
         Assert.Equal("1000000-1000000#1", await _a.PollAsync());
@@ -262,7 +262,7 @@ public sealed class ShareDeliveryTests : IDisposable
         byte[][] sets = [Old(0, 1, CompressionCodec.None), Old(1, 4, CompressionCodec.Gzip), Old(1_000_000, 1, CompressionCodec.None)];
         _bench.Partition.Log.Follow(1);
         Assert.All(sets, set => Assert.Equal(ErrorCode.None, _bench.Partition.Log.AppendAsFollower(set, 1).ErrorCode));
-        _bench.Partition.Lead(2, 1);
+        _bench.Partition.LeadAlone(2);
 
         Assert.Equal(("0-2#1", sets[0].Length + sets[1].Length), await FetchAsync(3, mode: 1));
         Assert.Equal(("3-4#1", sets[1].Length), await FetchAsync(500, mode: 0));

@@ -26,7 +26,7 @@ public sealed class SharePollTests : IDisposable
         Assert.DoesNotContain(polls[1400..], static poll => poll.IsCompleted);
 
         _bench.Disk.Partitions.Remove(_bench.Partition.TopicId, [0]);
-        _bench.Partition.OnRemoved();
+        _bench.Partition.OnRemoved(isDeleted: true);
         Assert.All(await Task.WhenAll(polls[1400..]), static error => Assert.Equal(nameof(ErrorCode.UnknownTopicId), error));
         Assert.Empty(_bench.Leaders.Describe(null));
     }

@@ -171,7 +171,7 @@ public sealed class ShareSessionTests : IDisposable
         await _a.FetchAsync();
         var write = _bench.HoldNextWrite();
         var (written, queued) = (_a.AcknowledgeAsync(1, 1, Accept), _a.AcknowledgeAsync(2, 2, Accept));
-        _bench.Partition.Lead(1, 1);
+        _bench.Partition.LeadAlone(1);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, await queued);
         write.SetResult(ErrorCode.None);
         Assert.Equal(ErrorCode.None, await written);

@@ -160,7 +160,7 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
         {
             using var body = new MessageWriter();
             request.Encode(body, version);
-            var context = new RequestContext(handler.Key, version, 1, "test", connection) { Threads = _diskThreads };
+            var context = new RequestContext(handler.Key, version, 1, "test", connection, origin: null, _diskThreads);
             return (TResponse)(await handler.HandleAsync(context, body.WrittenMemory.ToArray()).ConfigureAwait(false))!;
         }
     }

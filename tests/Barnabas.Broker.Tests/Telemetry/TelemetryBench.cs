@@ -1,5 +1,6 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Telemetry;
+using Barnabas.Broker.Tests.Requests;
 using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
@@ -77,6 +78,6 @@ internal sealed class TelemetryBench
     {
         using MessageWriter body = new();
         request.Encode(body, 0);
-        return (await handler.HandleAsync(new(request.ApiKey, 0, 1, clientId, Connection), body.WrittenMemory))!;
+        return (await handler.HandleAsync(new(request.ApiKey, 0, 1, clientId, Connection, origin: null, HandlerCalls.Threads), body.WrittenMemory))!;
     }
 }

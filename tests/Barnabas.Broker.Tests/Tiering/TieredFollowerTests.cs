@@ -1,5 +1,6 @@
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Tests.Tiering;
 

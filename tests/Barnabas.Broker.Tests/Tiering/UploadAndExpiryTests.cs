@@ -1,7 +1,7 @@
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
 using static Barnabas.Broker.Tests.Embedding.QuorumSite;

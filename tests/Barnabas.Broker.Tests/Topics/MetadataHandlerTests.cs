@@ -1,5 +1,6 @@
 using System.Text.Json;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Changes;
+using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Requests;
 using Barnabas.Broker.Topics;
@@ -7,6 +8,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Topics;
 
@@ -280,6 +282,8 @@ public sealed class MetadataHandlerTests
     private MetadataHandler Handler(InMemoryController? controller = null)
     {
         var asked = controller ?? _controller;
-        return new(InMemoryController.Identity, () => asked.Image, () => asked.Configuration, new(asked, () => asked.Configuration, TimeProvider.System));
+        var creation = new AutoTopicCreation(
+            asked, new ChangeLog(NullLogger.Instance), _ => Task.FromResult(asked.Configuration), TimeProvider.System, NullLogger.Instance);
+        return new(InMemoryController.Identity, () => asked.Image, () => asked.Configuration, creation);
     }
 }

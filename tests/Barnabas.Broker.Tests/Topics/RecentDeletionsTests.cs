@@ -1,3 +1,4 @@
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Embedding;
@@ -6,6 +7,7 @@ using Barnabas.Broker.Topics;
 using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Broker.Tests.Topics;
@@ -123,7 +125,8 @@ public sealed class RecentDeletionsTests
 
     private async Task<List<ErrorCode>> AskAsync(params string[] names)
     {
-        var creation = new AutoTopicCreation(_controller, () => _controller.Configuration, TimeProvider.System);
+        var creation = new AutoTopicCreation(
+            _controller, new ChangeLog(NullLogger.Instance), _ => Task.FromResult(_controller.Configuration), TimeProvider.System, NullLogger.Instance);
         var handler = new MetadataHandler(
             InMemoryController.Identity, () => _controller.Image, () => _controller.Configuration, creation)
         {

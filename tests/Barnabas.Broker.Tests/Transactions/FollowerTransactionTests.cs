@@ -5,6 +5,7 @@ using Barnabas.Broker.Tests.Requests;
 using Barnabas.Broker.Transactions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Simulation.Replication;
 using Barnabas.Storage;
 using Barnabas.Testing.Disks;
 using Barnabas.Threading;
@@ -43,7 +44,7 @@ public sealed class FollowerTransactionTests : IDisposable
     public void It_refuses_records_that_arrived_before_it_came_to_lead()
     {
         var transaction = new ProducedTransaction("payments", adds: false);
-        _partition.Lead(leaderEpoch: 2, inSyncReplicas: 1);
+        _partition.LeadAlone(leaderEpoch: 2, broker: 2);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, transaction.ErrorOf(_partition));
     }
 

@@ -139,8 +139,9 @@ public sealed class ConsumerServiceTests(Cluster cluster)
         await cluster.Kafka.CreateTopicAsync(topic);
         HostApplicationBuilder builder = cluster.NewHost(("Kafka:AutoOffsetReset", "Earliest"), ("Kafka:GroupId", cluster.NewName("group")), ("Kafka:EnableAutoOffsetStore", "false"));
         builder.Services.AddSingleton<Script>().AddSingleton<Partitions>();
-        builder.Services.AddKafkaConsumerService<Handler<string>, string, string>(
-            new() { Pattern = new($"^{prefix}-"), RebalanceListener = static services => services.GetRequiredService<Partitions>() }, builder.Configuration.GetSection("Kafka"));
+        builder.Services.AddKafkaConsumerService<string, string>(
+            new() { Pattern = new($"^{prefix}-"), RebalanceListener = static services => services.GetRequiredService<Partitions>() }, builder.Configuration.GetSection("Kafka"))
+            .HandleBatches<Handler<string>>();
         using IHost host = builder.Build();
         await host.StartAsync().WaitAsync(Cluster.Bound);
         await SendAsync(topic, "a");
@@ -156,7 +157,8 @@ public sealed class ConsumerServiceTests(Cluster cluster)
     public async Task A_service_without_topics_keeps_the_host_from_starting()
     {
         HostApplicationBuilder builder = cluster.NewHost();
-        builder.Services.AddKafkaConsumerService<Handler<string>, string, string>(new(), static options => options with { GroupId = "any" });
+        builder.Services.AddKafkaConsumerService<string, string>(new(), static options => options with { GroupId = "any" })
+            .HandleBatches<Handler<string>>();
         using IHost host = builder.Build();
         Assert.Contains("Pattern", (await Assert.ThrowsAsync<ClientConfigurationException>(() => host.StartAsync())).Message);
     }
@@ -191,7 +193,8 @@ public sealed class ConsumerServiceTests(Cluster cluster)
         HostApplicationBuilder builder = cluster.NewHost(("Kafka:auto.offset.reset", "earliest"), ("Kafka:group.id", group));
         for (int i = 0; i < services; i++)
         {
-            builder.Services.AddKafkaConsumerService<Handler<TValue>, string, TValue>(new() { Topics = [topic], RetryPause = TimeSpan.FromMilliseconds(1) }, builder.Configuration.GetSection("Kafka"));
+            builder.Services.AddKafkaConsumerService<string, TValue>(new() { Topics = [topic], RetryPause = TimeSpan.FromMilliseconds(1) }, builder.Configuration.GetSection("Kafka"))
+                .HandleBatches<Handler<TValue>>();
         }
 
         builder.Services.AddSingleton(script);
@@ -248,7 +251,7 @@ public sealed class ConsumerServiceTests(Cluster cluster)
         }
     }
 
-    private sealed class Handler<TValue>(Script script) : IRecordHandler<string, TValue>
+    private sealed class Handler<TValue>(Script script) : IBatchHandler<string, TValue>
     {
         public async Task HandleAsync(ConsumerRecords<string, TValue> records, CancellationToken cancellation)
         {

@@ -18,9 +18,10 @@ public sealed class ExactlyOnceServiceTests(Cluster cluster)
         builder.Services.AddKafkaProducer<string, string>(options => options with { TransactionalId = cluster.NewName("copier") });
         var target = new Target(to);
         builder.Services.AddSingleton(target);
-        builder.Services.AddKafkaConsumerService<Copier, string, string>(
+        builder.Services.AddKafkaConsumerService<string, string>(
             new() { Topics = [from], RetryPause = TimeSpan.FromMilliseconds(1), TransactionalProducer = static services => services.GetRequiredService<IKafkaProducer<string, string>>() },
-            static options => options);
+            static options => options)
+            .HandleBatches<Copier>();
         using IHost host = builder.Build();
         await host.StartAsync().WaitAsync(Cluster.Bound);
 
@@ -53,7 +54,7 @@ public sealed class ExactlyOnceServiceTests(Cluster cluster)
         public TaskCompletionSource Handled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    private sealed class Copier(IKafkaProducer<string, string> producer, Target target) : IRecordHandler<string, string>
+    private sealed class Copier(IKafkaProducer<string, string> producer, Target target) : IBatchHandler<string, string>
     {
         public async Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation)
         {

@@ -194,7 +194,8 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
             ("Jobs:Consumer:GroupId", _group));
         IConfigurationSection jobs = builder.Configuration.GetSection("Jobs");
         builder.Services.AddSingleton(_attempts).AddKafkaDefaults(builder.Configuration.GetSection("Kafka"))
-            .AddKafkaQueueService<NumberHandler, string, int>(jobs.Get<QueueServiceOptions>()!, jobs.GetSection("Consumer"));
+            .AddKafkaQueueService<string, int>(jobs.Get<QueueServiceOptions>()!, jobs.GetSection("Consumer"))
+            .Handle<NumberHandler>();
         await (_host = builder.Build()).StartAsync();
 
         await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
@@ -289,9 +290,10 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         await FillAsync(1);
         TaskCompletionSource<Exception> failed = new();
         HostApplicationBuilder builder = cluster.NewHost();
-        builder.Services.AddSingleton(_attempts).AddKafkaQueueService<NumberHandler, string, int>(
+        builder.Services.AddSingleton(_attempts).AddKafkaQueueService<string, int>(
             new() { Topics = [_topic], RetryIf = failure => !failed.TrySetResult(failure) },
-            options => options with { BootstrapServers = _kafka.BootstrapServers, GroupId = _group });
+            options => options with { BootstrapServers = _kafka.BootstrapServers, GroupId = _group })
+            .Handle<NumberHandler>();
         await (_host = builder.Build()).StartAsync();
 
         var unreadable = Assert.IsType<RecordDeserializationException>(await failed.Task.WaitAsync(Cluster.Bound));

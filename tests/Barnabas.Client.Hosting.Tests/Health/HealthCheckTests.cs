@@ -46,9 +46,10 @@ public sealed class HealthCheckTests(Cluster cluster)
         builder.Services.AddKafkaDefaults(builder.Configuration.GetSection("Kafka"));
         builder.Services.AddSingleton(script);
         builder.Services.Configure<HostOptions>(static options => options.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore);
-        builder.Services.AddKafkaConsumerService<Handler, string, string>(
+        builder.Services.AddKafkaConsumerService<string, string>(
             Consuming.Instance.Reading(topic),
-            options => options with { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest });
+            options => options with { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest })
+            .HandleBatches<Handler>();
         builder.Services.AddHealthChecks().AddKafkaConsumers();
         using IHost host = builder.Build();
         var checks = host.Services.GetRequiredService<HealthCheckService>();
@@ -75,7 +76,7 @@ public sealed class HealthCheckTests(Cluster cluster)
         public volatile AfterFailure Answer = AfterFailure.Retry;
     }
 
-    private sealed class Handler(Script script) : IRecordHandler<string, string>
+    private sealed class Handler(Script script) : IBatchHandler<string, string>
     {
         public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation) => throw new InvalidDataException("the test says so");
 

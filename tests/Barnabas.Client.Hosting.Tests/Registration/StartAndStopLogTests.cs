@@ -24,8 +24,9 @@ public sealed class StartAndStopLogTests
             builder.Configuration["ConnectionStrings:kafka"] = kafka.BootstrapServers;
             builder.Logging.AddProvider(log).AddFilter("Microsoft", LogLevel.Warning);
             builder.Services.AddKafkaProducer<string, string>().AddKafkaProducer<string, string>("audit").AddKafkaAdmin();
-            builder.Services.AddKafkaConsumerService<Handler, string, string>(
-                new() { Topics = ["orders"] }, static options => options with { GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest });
+            builder.Services.AddKafkaConsumerService<string, string>(
+                new() { Topics = ["orders"] }, static options => options with { GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest })
+                .HandleBatches<Handler>();
             using IHost host = builder.Build();
             await host.StartAsync();
             await host.Services.GetRequiredService<IKafkaProducer<string, string>>().SendAsync(new("orders", "alice", "a book"));
@@ -51,7 +52,7 @@ public sealed class StartAndStopLogTests
         Assert.DoesNotContain(log.Texts, static line => line.StartsWith("Closed connection", StringComparison.Ordinal));
     }
 
-    private sealed class Handler : IRecordHandler<string, string>
+    private sealed class Handler : IBatchHandler<string, string>
     {
         public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation) => Task.CompletedTask;
     }

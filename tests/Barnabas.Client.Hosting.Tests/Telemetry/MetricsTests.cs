@@ -25,7 +25,8 @@ public sealed class MetricsTests(Cluster cluster)
         var builder = cluster.NewHost();
         builder.Services.AddKafkaDefaults(builder.Configuration.GetSection("Kafka"));
         builder.Services.AddSingleton(script);
-        builder.Services.AddKafkaConsumerService<Handler, int, int>(new() { Topics = [topic] }, options => options with { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest });
+        builder.Services.AddKafkaConsumerService<int, int>(new() { Topics = [topic] }, options => options with { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest })
+            .HandleBatches<Handler>();
         using (IHost host = builder.Build())
         {
             await host.StartAsync().WaitAsync(Cluster.Bound);
@@ -59,7 +60,7 @@ public sealed class MetricsTests(Cluster cluster)
         }
     }
 
-    private sealed class Handler(Counting counting) : IRecordHandler<int, int>
+    private sealed class Handler(Counting counting) : IBatchHandler<int, int>
     {
         public Task HandleAsync(ConsumerRecords<int, int> records, CancellationToken cancellation)
         {

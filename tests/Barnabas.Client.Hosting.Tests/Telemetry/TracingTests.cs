@@ -192,8 +192,9 @@ public sealed class TracingTests(Cluster cluster)
         var builder = cluster.NewHost();
         builder.Services.AddKafkaDefaults(builder.Configuration.GetSection("Kafka"));
         builder.Services.AddSingleton(handled);
-        builder.Services.AddKafkaConsumerService<Handler, string, string>(
-            new() { Topics = [topic] }, options => options with { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest });
+        builder.Services.AddKafkaConsumerService<string, string>(
+            new() { Topics = [topic] }, options => options with { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest })
+            .HandleBatches<Handler>();
         return builder.Build();
     }
 
@@ -204,7 +205,7 @@ public sealed class TracingTests(Cluster cluster)
         return Assert.Single(await consumer.PollAsync(Cluster.Bound));
     }
 
-    private sealed class Handler(TaskCompletionSource<(ConsumerRecord<string, string> Record, Activity? Span)> handled) : IRecordHandler<string, string>
+    private sealed class Handler(TaskCompletionSource<(ConsumerRecord<string, string> Record, Activity? Span)> handled) : IBatchHandler<string, string>
     {
         public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation)
         {

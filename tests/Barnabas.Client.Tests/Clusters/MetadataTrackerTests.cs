@@ -1,4 +1,5 @@
 using Barnabas.Client.Clusters;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 

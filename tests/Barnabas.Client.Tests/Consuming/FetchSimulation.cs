@@ -4,6 +4,7 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Serialization;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;

@@ -160,7 +160,7 @@ public sealed class GroupCostTests(ITestOutputHelper output)
         var configuration = new FakeGroupConfiguration();
         var random = new Random(1);
         var runtime = new CoordinatorRuntime<GroupShard>(
-            _ => new(configuration, random, NullLogger.Instance),
+            _ => GroupBench.NewShard(configuration, random),
             GroupRecordTypes.Codec,
             new() { RunElsewhere = _elsewhere.Enqueue },
             _time,

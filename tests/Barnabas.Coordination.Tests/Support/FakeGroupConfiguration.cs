@@ -4,7 +4,7 @@ using Barnabas.Coordination.Groups.Streams;
 namespace Barnabas.Coordination.Tests.Support;
 
 /// <summary>A configuration that a test changes.</summary>
-public sealed class FakeGroupConfiguration : IGroupConfiguration
+internal sealed class FakeGroupConfiguration : IGroupConfiguration
 {
     public GroupSettings Broker { get; set; } = new();
 

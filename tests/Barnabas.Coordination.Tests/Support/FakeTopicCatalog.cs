@@ -4,7 +4,7 @@ using Barnabas.Coordination.Catalog;
 namespace Barnabas.Coordination.Tests.Support;
 
 /// <summary>A catalog that a test makes and changes: every change is a new one, one offset later. Immutable.</summary>
-public sealed class FakeTopicCatalog : ITopicCatalog
+internal sealed class FakeTopicCatalog : ITopicCatalog
 {
     private readonly ImmutableSortedDictionary<string, CatalogTopic> _topics;
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Barnabas.Coordination.Tests.Support;
 
 /// <summary>A group shard on the bench, with a configuration that the test changes.</summary>
-public sealed class GroupBench(FakeGroupConfiguration configuration, int seed = 1)
+internal sealed class GroupBench(FakeGroupConfiguration configuration, int seed = 1)
     : ShardBench<GroupShard>(Factory(configuration, new Random(seed)), GroupRecordTypes.Codec)
 {
     public GroupBench()
@@ -14,6 +14,10 @@ public sealed class GroupBench(FakeGroupConfiguration configuration, int seed = 
 
     public FakeGroupConfiguration Configuration { get; } = configuration;
 
+    public static GroupShard NewShard(IGroupConfiguration configuration, Random random) =>
+        new(configuration, random, new GroupEvents(NullLogger.Instance, observer: null), new AbsentShareGroupHost());
+
     /// <summary>Shards that follow each other are as random as ever: what one made up the next does not make up again.</summary>
-    private static Func<GroupShard> Factory(FakeGroupConfiguration configuration, Random random) => () => new(configuration, random, NullLogger.Instance);
+    private static Func<GroupShard> Factory(FakeGroupConfiguration configuration, Random random) =>
+        () => NewShard(configuration, random);
 }

@@ -4,7 +4,7 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Coordination.Tests.Support;
 
 /// <summary>What tests ask somebody who waits.</summary>
-public static class PendingReplyExtensions
+internal static class PendingReplyExtensions
 {
     /// <summary>The response, which must be there.</summary>
     public static TResponse Response<TResponse>(this PendingReply<TResponse> reply)

@@ -4,7 +4,7 @@ using Barnabas.Coordination.Runtime;
 namespace Barnabas.Coordination.Tests.Support;
 
 /// <summary>Compares records field by field, as text that shows where they differ.</summary>
-public static class RecordAssert
+internal static class RecordAssert
 {
     public static void Equal(IEnumerable<CoordinatorRecord> expected, IEnumerable<CoordinatorRecord> actual) =>
         Assert.Equal(expected.Select(Describe), actual.Select(Describe));

@@ -10,7 +10,7 @@ namespace Barnabas.Coordination.Tests.Support;
 /// and kept as one batch, then replayed; then its timers are set; then it is committed, unless <see cref="HoldsCommits"/>. Time goes on by
 /// <see cref="Advance"/> only.
 /// </summary>
-public class ShardBench<TShard>
+internal class ShardBench<TShard>
     where TShard : class, ICoordinatorShard
 {
     private readonly Func<TShard> _create;

@@ -23,6 +23,6 @@ public sealed class AccessMatrixTests(AccessMatrixSuite suite) : IClassFixture<A
     [Theory]
     [InlineData(ApiListeners.Broker)]
     [InlineData(ApiListeners.Controller)]
-    public void Every_served_API_has_a_row(ApiListeners listener) => Assert.Equal(
+    internal void Every_served_API_has_a_row(ApiListeners listener) => Assert.Equal(
         suite.Actual[listener].Keys.Order(), AccessMatrixSuite.All.Values.Where(one => one.Listener == listener).Select(static one => one.Row.Api).Distinct().Order());
 }

@@ -5,7 +5,7 @@ using Barnabas.Broker.Loggers;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Records;
 using Barnabas.Raft.Formatting;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing.Disks;
 using Microsoft.Extensions.Logging;

@@ -6,11 +6,13 @@ using Barnabas.Protocol.Apis;
 namespace Barnabas.Differential.Tests.Scenarios;
 
 /// <summary>Plays scenarios to one listener, each in a range of versions.</summary>
-/// <param name="listener">The kind of listener that gets the requests.</param>
 /// <param name="apacheVersion">The release of Apache Kafka that is recorded.</param>
-public abstract class ScenarioSuite(ApiListeners listener = ApiListeners.Broker, string apacheVersion = "4.4") : Suite(apacheVersion)
+public abstract class ScenarioSuite(string apacheVersion = "4.4") : Suite(apacheVersion)
 {
     private Peer? _peer;
+
+    /// <summary>The kind of listener that gets the requests.</summary>
+    private protected virtual ApiListeners Listener => ApiListeners.Broker;
 
     private protected abstract Scenario[] Scenarios { get; }
 
@@ -44,14 +46,14 @@ public abstract class ScenarioSuite(ApiListeners listener = ApiListeners.Broker,
     }
 
     /// <summary>The versions in which the scenarios of an API run, as far as each can.</summary>
-    private protected virtual (short Lowest, short Highest) VersionsOf(ApiKey api) => Expected[listener][api];
+    private protected virtual (short Lowest, short Highest) VersionsOf(ApiKey api) => Expected[Listener][api];
 
     /// <summary>Starts the node, and returns it as scenarios see it.</summary>
     private protected virtual async Task<Peer> StartPeerAsync()
     {
         await Node.StartAsync();
-        var peer = new Peer(listener == ApiListeners.Broker ? Node.Port : Node.ControllerPort, requests: Requests);
-        if (listener == ApiListeners.Broker)
+        var peer = new Peer(Listener == ApiListeners.Broker ? Node.Port : Node.ControllerPort, requests: Requests);
+        if (Listener == ApiListeners.Broker)
         {
             // Otherwise the first scenario that asks for a producer id would be told to try again.
             await peer.NewProducerIdAsync();
@@ -63,13 +65,13 @@ public abstract class ScenarioSuite(ApiListeners listener = ApiListeners.Broker,
     private protected sealed override async Task StartNodeAsync()
     {
         _peer = await StartPeerAsync();
-        Actual[listener] = await Offers.AskAsync(_peer);
+        Actual[Listener] = await Offers.AskAsync(_peer);
     }
 
     private protected sealed override async Task<Answers> PlayAsync(string name)
     {
         Scenario scenario = Scenarios.Single(one => one.Name == name);
-        Assert.True(Actual[listener].ContainsKey(scenario.Api), $"{scenario.Api} is not offered.");
+        Assert.True(Actual[Listener].ContainsKey(scenario.Api), $"{scenario.Api} is not offered.");
         var (lowest, highest) = VersionsOf(scenario.Api);
         var answers = new Answers();
         _peer!.Patience = Node.IsApache ? scenario.Silence : null;

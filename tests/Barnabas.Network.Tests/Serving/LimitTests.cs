@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tests.Support;
 using Microsoft.Extensions.Logging;
@@ -278,7 +279,7 @@ public sealed class LimitTests
     public async Task Address_in_use_is_reported_and_no_port_is_kept()
     {
         await using var server = new TestServer(ScriptedProcessor.Echo);
-        var second = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
+        var second = new SocketServer(new SocketServerOptions(), MemoryBudget.Unlimited(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         await using (second)
         {
             var free = new ListenerEndpoint("A", "127.0.0.1", 0, SecurityProtocol.Plaintext);

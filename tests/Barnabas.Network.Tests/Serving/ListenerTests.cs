@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -69,7 +70,7 @@ public sealed class ListenerTests
     [InlineData(SecurityProtocol.SaslSsl)]
     public async Task Security_protocol_that_is_not_built_is_refused_by_name(SecurityProtocol protocol)
     {
-        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
+        await using var server = new SocketServer(new SocketServerOptions(), MemoryBudget.Unlimited(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         var error = Assert.Throws<NotSupportedException>(() => server.Bind([new ListenerEndpoint("SECURE", "127.0.0.1", 0, protocol)]));
         Assert.Contains("SECURE", error.Message);
         Assert.Contains(protocol.ToString(), error.Message);
@@ -78,7 +79,7 @@ public sealed class ListenerTests
     [Fact]
     public async Task Unknown_host_is_reported()
     {
-        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
+        await using var server = new SocketServer(new SocketServerOptions(), MemoryBudget.Unlimited(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         var error = Assert.Throws<SocketException>(() => server.Bind([new ListenerEndpoint("A", "no-such-host.invalid", 9092, SecurityProtocol.Plaintext)]));
         Assert.StartsWith("Listener A://no-such-host.invalid:9092 cannot be opened: the host name no-such-host.invalid is not known here; ", error.Message);
     }
@@ -86,7 +87,7 @@ public sealed class ListenerTests
     [Fact]
     public async Task Address_of_another_machine_is_reported_with_what_to_do()
     {
-        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
+        await using var server = new SocketServer(new SocketServerOptions(), MemoryBudget.Unlimited(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         // An address that documentation may use, and no machine has (RFC 5737).
         var error = Assert.Throws<SocketException>(() => server.Bind([new ListenerEndpoint("A", "192.0.2.1", 9092, SecurityProtocol.Plaintext)]));
         Assert.Equal(
@@ -97,7 +98,7 @@ public sealed class ListenerTests
     [Fact]
     public async Task Connection_before_the_start_is_refused_by_the_system()
     {
-        await using var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
+        await using var server = new SocketServer(new SocketServerOptions(), MemoryBudget.Unlimited(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         server.Bind([new ListenerEndpoint("A", "127.0.0.1", 0, SecurityProtocol.Plaintext)]);
         await Assert.ThrowsAsync<SocketException>(() => FrameClient.ConnectAsync("127.0.0.1", server.Endpoints[0].Port));
     }

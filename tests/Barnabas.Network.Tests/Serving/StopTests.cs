@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Barnabas.Memory;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -96,7 +97,7 @@ public sealed class StopTests
     [Fact]
     public async Task Server_that_never_started_is_disposed()
     {
-        var server = new SocketServer(new SocketServerOptions(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
+        var server = new SocketServer(new SocketServerOptions(), MemoryBudget.Unlimited(), ScriptedProcessor.Echo, TimeProvider.System, NullLogger<SocketServer>.Instance);
         server.Bind([new ListenerEndpoint("A", "localhost", 0, SecurityProtocol.Plaintext)]);
         await server.DisposeAsync();
     }

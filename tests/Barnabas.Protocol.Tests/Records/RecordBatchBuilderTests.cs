@@ -96,7 +96,7 @@ public sealed class RecordBatchBuilderTests
     [InlineData(ControlRecordType.SnapshotFooter)]
     [InlineData(ControlRecordType.KRaftVersion)]
     [InlineData(ControlRecordType.KRaftVoters)]
-    public void Control_record_carries_its_type_and_the_bytes_given(ControlRecordType type)
+    internal void Control_record_carries_its_type_and_the_bytes_given(ControlRecordType type)
     {
         using var builder = new RecordBatchBuilder(new RecordBatchOptions { IsControl = true, PartitionLeaderEpoch = 4 });
         builder.AppendControl(TestBatches.Timestamp, type, new byte[] { 0, 0, 7 });

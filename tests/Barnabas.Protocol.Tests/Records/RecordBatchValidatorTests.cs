@@ -42,7 +42,7 @@ public sealed class RecordBatchValidatorTests
     [InlineData(1, RecordBatchFault.LegacyMagic)]
     [InlineData(3, RecordBatchFault.UnknownMagic)]
     [InlineData(-1, RecordBatchFault.UnknownMagic)]
-    public void Batch_of_another_magic_is_refused(sbyte magic, RecordBatchFault expected)
+    internal void Batch_of_another_magic_is_refused(sbyte magic, RecordBatchFault expected)
     {
         byte[] batch = TestBatches.Build();
         batch[RecordBatchHeader.MagicOffset] = (byte)magic;
@@ -67,7 +67,7 @@ public sealed class RecordBatchValidatorTests
     [InlineData(RecordBatchHeader.RecordCountOffset, 4, RecordBatchFault.InvalidRecordCount)]
     [InlineData(RecordBatchHeader.LastOffsetDeltaOffset, -1, RecordBatchFault.InvalidOffsetRange)]
     [InlineData(RecordBatchHeader.LastOffsetDeltaOffset, 1, RecordBatchFault.InvalidRecordCount)]
-    public void Batch_of_contradictory_counts_is_refused(int field, int value, RecordBatchFault expected)
+    internal void Batch_of_contradictory_counts_is_refused(int field, int value, RecordBatchFault expected)
     {
         byte[] batch = TestBatches.Build();
         BinaryPrimitives.WriteInt32BigEndian(batch.AsSpan(field), value);
@@ -102,18 +102,13 @@ public sealed class RecordBatchValidatorTests
         Assert.Equal(RecordBatchFault.UnknownCodec, RecordBatchValidator.Check(batch, out _));
     }
 
-    public static TheoryData<string, RecordBatchFault> ProducerFaults => new()
-    {
-        { "compacted", RecordBatchFault.CountDiffersFromOffsets },
-        { "control", RecordBatchFault.ControlBatch },
-        { "no sequence", RecordBatchFault.MissingSequence },
-        { "offset", RecordBatchFault.NonZeroBaseOffset },
-        { "empty", RecordBatchFault.Empty },
-    };
-
     [Theory]
-    [MemberData(nameof(ProducerFaults))]
-    public void Batch_that_a_log_may_hold_but_a_producer_may_not_send_is_refused_from_it(string kind, RecordBatchFault expected)
+    [InlineData("compacted", RecordBatchFault.CountDiffersFromOffsets)]
+    [InlineData("control", RecordBatchFault.ControlBatch)]
+    [InlineData("no sequence", RecordBatchFault.MissingSequence)]
+    [InlineData("offset", RecordBatchFault.NonZeroBaseOffset)]
+    [InlineData("empty", RecordBatchFault.Empty)]
+    internal void Batch_that_a_log_may_hold_but_a_producer_may_not_send_is_refused_from_it(string kind, RecordBatchFault expected)
     {
         byte[] batch = kind switch
         {

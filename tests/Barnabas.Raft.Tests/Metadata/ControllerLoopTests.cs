@@ -1,4 +1,4 @@
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;

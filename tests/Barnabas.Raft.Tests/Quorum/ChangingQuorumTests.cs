@@ -4,7 +4,7 @@ using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Tests.Support;
 using Barnabas.Raft.Voters;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 
 namespace Barnabas.Raft.Tests.Quorum;

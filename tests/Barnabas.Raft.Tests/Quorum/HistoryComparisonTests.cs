@@ -6,9 +6,9 @@ using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
 using Barnabas.Raft.Voters;
-using Barnabas.Storage;
+using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Raft.Tests.Quorum;

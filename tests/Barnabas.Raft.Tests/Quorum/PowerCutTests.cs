@@ -3,7 +3,8 @@ using Barnabas.Raft.Formatting;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
-using Barnabas.Storage;
+using Barnabas.Raft.Tests.Support;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Microsoft.Extensions.Time.Testing;
 

@@ -3,7 +3,7 @@ using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
 using Barnabas.Raft.Voters;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Threading;
 

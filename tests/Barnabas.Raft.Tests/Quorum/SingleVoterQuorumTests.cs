@@ -1,7 +1,8 @@
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Snapshots;
-using Barnabas.Storage;
+using Barnabas.Raft.Tests.Support;
+using Barnabas.Storage.Context;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Raft.Tests.Quorum;

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
@@ -10,7 +11,7 @@ using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Formatting;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Threading;

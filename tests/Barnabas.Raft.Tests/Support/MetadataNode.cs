@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
@@ -9,8 +10,7 @@ using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using Barnabas.Raft.Formatting;
 using Barnabas.Raft.Log;
-using Barnabas.Raft.Quorum;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,6 @@
-using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Simulation.Nodes.Disks;
 

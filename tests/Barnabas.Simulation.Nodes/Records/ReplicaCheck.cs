@@ -1,6 +1,6 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Storage;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 
 namespace Barnabas.Simulation.Nodes.Records;
 

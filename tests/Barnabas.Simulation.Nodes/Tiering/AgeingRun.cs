@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Layout;

@@ -1,5 +1,5 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Simulation.Nodes.Records;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;

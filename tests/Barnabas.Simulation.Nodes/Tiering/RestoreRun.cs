@@ -1,7 +1,7 @@
 using System.Text;
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Requests;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
@@ -9,7 +9,7 @@ using Barnabas.Protocol.OwnMessages;
 using Barnabas.Protocol.Wire;
 using Barnabas.Simulation.Nodes.Records;
 using Barnabas.Simulation.Nodes.Transactions;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Layout;
 

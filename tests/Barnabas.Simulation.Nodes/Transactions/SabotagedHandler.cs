@@ -60,7 +60,7 @@ internal sealed class SabotagedHandler(IApiHandler real, Mistake mistake, Proces
 
     private ValueTask<IResponse?> RepeatAsync(RequestContext context, byte[] body)
     {
-        var later = new RequestContext(Key, context.ApiVersion, context.CorrelationId, context.ClientId, context.Connection);
+        var later = new RequestContext(Key, context.ApiVersion, context.CorrelationId, context.ClientId, context.Connection, origin: null, context.Threads);
         process.In(Lateness, () => _ = real.HandleAsync(later, body).AsTask());
         return real.HandleAsync(context, body);
     }

@@ -1,5 +1,5 @@
 using Barnabas.Simulation.Nodes.Records;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Simulation.Nodes.Transactions;
 

@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Tests.Support;
 

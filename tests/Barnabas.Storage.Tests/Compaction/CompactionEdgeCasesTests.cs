@@ -2,6 +2,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Compaction;
 using Barnabas.Storage.Producers;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests.Compaction;

@@ -1,6 +1,8 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 

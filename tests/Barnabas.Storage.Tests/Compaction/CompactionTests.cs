@@ -2,6 +2,10 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Logs;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests.Compaction;

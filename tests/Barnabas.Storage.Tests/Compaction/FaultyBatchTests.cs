@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Tests.Support;
 
@@ -13,7 +14,7 @@ public sealed class FaultyBatchTests
     [InlineData(9, CleanupPolicy.Compact, TopicCompression.Producer)]
     [InlineData(0, CleanupPolicy.Delete, TopicCompression.Gzip)]
     [InlineData(9, CleanupPolicy.Delete, TopicCompression.Gzip)]
-    public void Wrong_offset_delta_is_corrected_wherever_records_are_decoded(int delta, CleanupPolicy policy, TopicCompression compression)
+    internal void Wrong_offset_delta_is_corrected_wherever_records_are_decoded(int delta, CleanupPolicy policy, TopicCompression compression)
     {
         using var fixture = new LogFixture(new LogConfig { CleanupPolicy = policy, CompressionType = compression });
 

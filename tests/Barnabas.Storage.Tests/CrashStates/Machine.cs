@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests.CrashStates;

@@ -1,8 +1,9 @@
 using System.Buffers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Logs;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Segments;
 

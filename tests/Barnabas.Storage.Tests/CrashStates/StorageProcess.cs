@@ -1,13 +1,14 @@
 using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Management;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Producers;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using Microsoft.Extensions.Time.Testing;

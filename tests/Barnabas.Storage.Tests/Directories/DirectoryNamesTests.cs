@@ -1,5 +1,8 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Tests.Support;
 using static Barnabas.Storage.Tests.Support.WindowsFixture;
 

@@ -1,6 +1,9 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Logs;
 using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 using static Barnabas.Storage.Tests.Support.WindowsFixture;
 

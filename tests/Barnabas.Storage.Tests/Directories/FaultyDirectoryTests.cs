@@ -1,5 +1,9 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 

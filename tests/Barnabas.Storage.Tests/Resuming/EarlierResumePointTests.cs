@@ -1,5 +1,9 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests.Resuming;

@@ -1,5 +1,8 @@
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Loading;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 using static Barnabas.Storage.Tests.Resuming.ResumingLog;
 

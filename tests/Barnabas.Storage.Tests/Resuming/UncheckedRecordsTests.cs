@@ -1,6 +1,7 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Logs;
 using Barnabas.Storage.Tests.Support;
 using static Barnabas.Storage.Tests.Resuming.ResumingLog;
 

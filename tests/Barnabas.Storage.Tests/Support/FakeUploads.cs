@@ -1,4 +1,4 @@
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage.Tests.Support;

@@ -1,7 +1,11 @@
 using System.Text;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Loading;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Storage.Tests.Support;

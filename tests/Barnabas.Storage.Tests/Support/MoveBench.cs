@@ -1,6 +1,10 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Storage.Tests.Support;

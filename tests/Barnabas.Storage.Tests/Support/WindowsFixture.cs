@@ -1,4 +1,8 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Context;
+using Barnabas.Storage.Logs;
+using Barnabas.Storage.Management;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Storage.Tests.Support;

@@ -1,8 +1,9 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Producers;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;

@@ -1,6 +1,6 @@
 using Barnabas.Protocol.Wire;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Configuration;
-using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Planning;

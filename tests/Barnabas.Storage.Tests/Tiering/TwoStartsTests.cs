@@ -1,8 +1,10 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 

@@ -8,13 +8,13 @@ public abstract class DiskContract : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
 
-    protected DiskContract(IDisk disk)
+    internal DiskContract(IDisk disk)
     {
         Disk = disk;
         disk.CreateDirectory(Root);
     }
 
-    protected IDisk Disk { get; }
+    internal IDisk Disk { get; }
 
     protected string Root => _directory.Path;
 

@@ -3,8 +3,13 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Tests;
 
 /// <summary>The contract of a disk whose syncs can fail. No such failure is transient, because a retry would succeed without the lost bytes.</summary>
-public abstract class FailingDiskContract(IDisk disk) : DiskContract(disk)
+public abstract class FailingDiskContract : DiskContract
 {
+    internal FailingDiskContract(IDisk disk)
+        : base(disk)
+    {
+    }
+
     [Theory]
     [InlineData(SyncFault.IoError)]
     [InlineData(SyncFault.NoSpace)]

@@ -3,9 +3,14 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Tests;
 
 /// <summary>The contract of the real disk and of those that wrap it, with system calls that really fail or hang.</summary>
-public abstract class RealDiskContract(IDisk disk) : FailingDiskContract(disk)
+public abstract class RealDiskContract : FailingDiskContract
 {
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(1);
+
+    internal RealDiskContract(IDisk disk)
+        : base(disk)
+    {
+    }
 
     [Fact]
     public async Task Slow_sync_holds_up_only_its_caller()

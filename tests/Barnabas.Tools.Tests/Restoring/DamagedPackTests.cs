@@ -1,6 +1,6 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;

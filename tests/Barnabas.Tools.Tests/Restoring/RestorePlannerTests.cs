@@ -1,8 +1,8 @@
 using System.Text;
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Layout;

@@ -1,7 +1,7 @@
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Cli.Storage;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Tiering.Claims;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;

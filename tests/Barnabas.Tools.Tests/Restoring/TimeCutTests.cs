@@ -3,7 +3,7 @@ using Barnabas.Broker.History;
 using Barnabas.Cli.Restoring;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Tools.Tests.Restoring;
 

@@ -1,6 +1,6 @@
 using Barnabas.Broker.Backups;
-using Barnabas.Broker.Restoring;
 using Barnabas.Cli.Restoring;
+using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Tools.Tests.Restoring;

@@ -9,15 +9,16 @@ var builder = Host.CreateApplicationBuilder();
 // The consumer may be there before the topic, and warn.
 builder.Logging.SetMinimumLevel(LogLevel.Error);
 builder.Services.AddKafkaProducer<string, string>(options => options with { BootstrapServers = args[0] });
-builder.Services.AddKafkaConsumerService<Handler, string, string>(
+builder.Services.AddKafkaConsumerService<string, string>(
     new() { Topics = ["trimmed"] },
-    options => options with { BootstrapServers = args[0], GroupId = "trimmed", AutoOffsetReset = AutoOffsetReset.Earliest });
+    options => options with { BootstrapServers = args[0], GroupId = "trimmed", AutoOffsetReset = AutoOffsetReset.Earliest })
+    .HandleBatches<Handler>();
 using var host = builder.Build();
 await host.StartAsync();
 Console.WriteLine(await host.Services.GetRequiredService<IKafkaProducer<string, string>>().SendAsync(new("trimmed", "key", "testMessage")));
 await host.WaitForShutdownAsync();
 
-sealed class Handler(IHostApplicationLifetime lifetime) : IRecordHandler<string, string>
+sealed class Handler(IHostApplicationLifetime lifetime) : IBatchHandler<string, string>
 {
     public Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation)
     {

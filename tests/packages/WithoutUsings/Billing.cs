@@ -1,7 +1,7 @@
 namespace Shop;
 
 /// <summary>Uses a type of each implicit namespace.</summary>
-public abstract class Billing : IRecordHandler<string, string>
+public abstract class Billing : IBatchHandler<string, string>
 {
     public abstract Task HandleAsync(ConsumerRecords<string, string> records, CancellationToken cancellation);
 

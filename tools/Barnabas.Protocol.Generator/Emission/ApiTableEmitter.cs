@@ -31,7 +31,7 @@ internal static class ApiTableEmitter
         code.Line("namespace Barnabas.Protocol.Apis;");
         code.Line();
         code.Line("/// <summary>Every API that the schemas define, by key. Immutable.</summary>");
-        code.Open("public static class ApiTable");
+        code.Open("internal static class ApiTable");
         code.Line("private static readonly ApiFacts?[] ByKey =");
         code.Line("[");
         for (int key = 0; key <= apis[^1].Api!.Key; key++)

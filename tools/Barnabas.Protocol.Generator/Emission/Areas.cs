@@ -3,7 +3,7 @@ namespace Barnabas.Protocol.Generator.Emission;
 /// <summary>Where the C# of each schema directory goes.</summary>
 internal static class Areas
 {
-    /// <summary>The messages that Kafka lacks. Their types are internal.</summary>
+    /// <summary>The messages that Kafka lacks.</summary>
     public const string Own = "barnabas";
 
     public static string Folder(string area) => area switch

@@ -41,7 +41,8 @@ internal sealed class MessageEmitter
     {
         VersionRange versions = _message.Versions;
         _code.Line($"/// <summary>{Summary()}</summary>");
-        string access = _file.Area == Areas.Own ? "internal" : "public";
+        // Users' tests script the requests and responses of Kafka's APIs.
+        string access = _file.Api is not null && _file.Area != Areas.Own ? "public" : "internal";
         _code.Open($"{access} sealed class {_message.Name} : {string.Join(", ", Interfaces())}");
         EmitIdentity();
         _code.Line($"public static short LowestVersion => {versions.Lowest};");

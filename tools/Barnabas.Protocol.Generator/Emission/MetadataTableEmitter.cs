@@ -11,7 +11,7 @@ internal static class MetadataTableEmitter
     {
         CodeWriter code = Start();
         code.Line("/// <summary>The records of the metadata log, by the number that a record's frame carries.</summary>");
-        code.Open("public enum MetadataRecordType : short");
+        code.Open("internal enum MetadataRecordType : short");
         foreach (MessageDefinition message in Records(files))
         {
             code.Line($"{message.Name} = {message.RecordType},");
@@ -25,7 +25,7 @@ internal static class MetadataTableEmitter
     {
         CodeWriter code = Start();
         code.Line("/// <summary>Makes metadata records by type.</summary>");
-        code.Open("public static class MetadataRecordTable");
+        code.Open("internal static class MetadataRecordTable");
         code.Line("/// <summary>A new record; null where there is no such type.</summary>");
         code.Line("public static IMetadataRecord? Create(MetadataRecordType type) => type switch");
         code.Open();

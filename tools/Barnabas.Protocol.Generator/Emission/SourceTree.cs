@@ -3,7 +3,7 @@ using Barnabas.Protocol.Generator.Schemas;
 namespace Barnabas.Protocol.Generator.Emission;
 
 /// <summary>All generated files, by path relative to the output directory. Immutable.</summary>
-public sealed class SourceTree
+internal sealed class SourceTree
 {
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
 

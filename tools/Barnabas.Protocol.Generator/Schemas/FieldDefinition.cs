@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Generator.Schemas;
 
 /// <summary>One field of a message or structure as its schema line gives it. Immutable.</summary>
-public sealed record FieldDefinition
+internal sealed record FieldDefinition
 {
     public required string Name { get; init; }
 

@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Generator.Schemas;
 
 /// <summary>The types that a field or an array's elements can have.</summary>
-public enum FieldKind
+internal enum FieldKind
 {
     Bool,
     Int8,

@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Generator.Schemas;
 
 /// <summary>A field's type: a kind, the structure's name where it is one, and whether it is an array of them. Immutable.</summary>
-public sealed record FieldType(FieldKind Kind, string? StructName, bool IsArray)
+internal sealed record FieldType(FieldKind Kind, string? StructName, bool IsArray)
 {
     /// <summary>Parses <c>int32</c>, <c>[]int32</c>, <c>Topic</c> and <c>[]Topic</c>.</summary>
     public static bool TryParse(string text, out FieldType type)

@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Generator.Schemas;
 
 /// <summary>One message with its structures. Immutable.</summary>
-public sealed record MessageDefinition
+internal sealed record MessageDefinition
 {
     public required string Name { get; init; }
 

@@ -1,6 +1,6 @@
 namespace Barnabas.Protocol.Generator.Schemas;
 
-public enum MessageKind
+internal enum MessageKind
 {
     Request,
     Response,

@@ -5,7 +5,7 @@ namespace Barnabas.Protocol.Generator.Schemas;
 /// <param name="Area">The directory that it lies in.</param>
 /// <param name="Api">Null where the file defines records.</param>
 /// <param name="Messages">The request and the response, or the records.</param>
-public sealed record SchemaFile(string Path, string Area, ApiDefinition? Api, IReadOnlyList<MessageDefinition> Messages)
+internal sealed record SchemaFile(string Path, string Area, ApiDefinition? Api, IReadOnlyList<MessageDefinition> Messages)
 {
     /// <summary>Every schema under <paramref name="directory"/>, ordered by path.</summary>
     /// <exception cref="SchemaException">A file breaks the grammar of protocol/README.md.</exception>

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Barnabas.Protocol.Generator.Schemas;
 
 /// <summary>Parses one schema file by the grammar in protocol/README.md. Used once; owns its position.</summary>
-public sealed class SchemaParser
+internal sealed class SchemaParser
 {
     private readonly string _path;
     private readonly List<SchemaLine> _lines;

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Barnabas.Protocol.Generator.Schemas;
 
 /// <summary>Versions from <paramref name="Lowest"/> to <paramref name="Highest"/>, both included. Immutable.</summary>
-public readonly record struct VersionRange(short Lowest, short Highest)
+internal readonly record struct VersionRange(short Lowest, short Highest)
 {
     public static VersionRange None { get; } = new(0, -1);
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Security;
 using Barnabas.Protocol.MetadataRecords;

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Security;
 using Barnabas.Protocol.Diagnostics;

@@ -1,5 +1,4 @@
 using Barnabas.Broker.Auditing;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Security;

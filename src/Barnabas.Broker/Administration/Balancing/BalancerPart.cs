@@ -3,6 +3,7 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;

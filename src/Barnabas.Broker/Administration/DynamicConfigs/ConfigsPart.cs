@@ -1,8 +1,7 @@
-using Barnabas.Broker.Configs;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Loggers;
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Microsoft.Extensions.Logging;

@@ -1,8 +1,6 @@
-using System.ComponentModel;
 using System.Globalization;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.DynamicConfigs;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
@@ -11,14 +9,13 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Broker.Configs;
+namespace Barnabas.Broker.DynamicConfigs;
 
 /// <summary>
 /// DescribeConfigs: v0 says only whether a value is the default; v1 where it comes from, with synonyms (KIP-226); v3 types and documentation
 /// (KIP-569). Sensitive values are never shown. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<MetadataImage> image, Func<BrokerConfiguration> configuration, LoggerConfigs loggers)
+internal sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<MetadataImage> image, Func<BrokerConfiguration> configuration, LoggerConfigs loggers)
     : ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse>
 {
     /// <summary>Needs DESCRIBE_CONFIGS on each resource, which is checked with the resource.</summary>

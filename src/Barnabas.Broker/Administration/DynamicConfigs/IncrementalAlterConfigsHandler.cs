@@ -1,18 +1,14 @@
-using System.ComponentModel;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
-using Barnabas.Broker.DynamicConfigs;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Broker.Configs;
+namespace Barnabas.Broker.DynamicConfigs;
 
 /// <summary>IncrementalAlterConfigs (KIP-339): sets, deletes, appends to and subtracts from single keys. The versions differ in their encoding. Thread-safe.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
+internal sealed class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
 {
     private readonly IActiveController _controller;
     private readonly ConfigAlterer _alterer;

@@ -1,18 +1,16 @@
-using System.ComponentModel;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Broker.Configs;
+namespace Barnabas.Broker.DynamicConfigs;
 
 /// <summary>
 /// ListConfigResources: v0, then named ListClientMetricsResources, lists only client metrics subscriptions. v1 (KIP-1142) lists the requested resource types,
 /// or all of them by default: every topic and broker, and the groups and subscriptions that have a configuration. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ListConfigResourcesHandler(Func<MetadataImage> image) : ApiHandler<ListConfigResourcesRequest, ListConfigResourcesResponse>
+internal sealed class ListConfigResourcesHandler(Func<MetadataImage> image) : ApiHandler<ListConfigResourcesRequest, ListConfigResourcesResponse>
 {
     private static readonly ConfigResourceType[] Supported =
         [ConfigResourceType.Group, ConfigResourceType.ClientMetrics, ConfigResourceType.BrokerLogger, ConfigResourceType.Broker, ConfigResourceType.Topic];

@@ -1,6 +1,4 @@
-using System.ComponentModel;
 using Barnabas.Broker.Changes;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Controllers;
@@ -13,8 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Topics;
 
 /// <summary>Creates topics when clients request their metadata (<c>auto.create.topics.enable</c>). Thread-safe: simultaneous requests for the same topic all succeed.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class AutoTopicCreation
+internal sealed class AutoTopicCreation
 {
     /// <summary>How long a client waits for the topic. After that it gets UNKNOWN_TOPIC_OR_PARTITION and retries.</summary>
     private const int TimeoutMs = 5_000;

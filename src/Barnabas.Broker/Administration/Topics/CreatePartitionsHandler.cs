@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
@@ -8,8 +6,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Broker.Topics;
 
 /// <summary>CreatePartitions (KIP-195): the versions differ in their encoding and in how quotas apply. Thread-safe.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CreatePartitionsHandler(IActiveController controller, TimeProvider time) : ApiHandler<CreatePartitionsRequest, CreatePartitionsResponse>
+internal sealed class CreatePartitionsHandler(IActiveController controller, TimeProvider time) : ApiHandler<CreatePartitionsRequest, CreatePartitionsResponse>
 {
     /// <summary>Needs ALTER on each topic, which is checked with the topic.</summary>
     private protected override CreatePartitionsResponse? Authorize(RequestContext context, CreatePartitionsRequest request) => null;

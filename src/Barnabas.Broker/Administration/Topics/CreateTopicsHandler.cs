@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
@@ -14,8 +12,7 @@ namespace Barnabas.Broker.Topics;
 /// CreateTopics: v1 adds a dry run and error messages; v4 accepts -1 for the default partition count and replication factor (KIP-464); v5 returns the topic's
 /// configuration (KIP-525), v7 its id. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CreateTopicsHandler(IActiveController controller, TimeProvider time) : ApiHandler<CreateTopicsRequest, CreateTopicsResponse>
+internal sealed class CreateTopicsHandler(IActiveController controller, TimeProvider time) : ApiHandler<CreateTopicsRequest, CreateTopicsResponse>
 {
     /// <summary>Needs CREATE on the cluster or on each topic, and DESCRIBE_CONFIGS on a topic to learn its settings. Both are checked with the topic.</summary>
     private protected override CreateTopicsResponse? Authorize(RequestContext context, CreateTopicsRequest request) => null;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
@@ -10,8 +8,7 @@ namespace Barnabas.Broker.Topics;
 /// <summary>
 /// DeleteTopics: v3 adds an error code for <c>delete.topic.enable=false</c>; v5 error messages; v6 accepts topic names or ids (KIP-516). Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DeleteTopicsHandler(IActiveController controller, TimeProvider time) : ApiHandler<DeleteTopicsRequest, DeleteTopicsResponse>
+internal sealed class DeleteTopicsHandler(IActiveController controller, TimeProvider time) : ApiHandler<DeleteTopicsRequest, DeleteTopicsResponse>
 {
     /// <summary>Needs DELETE on the cluster, or DESCRIBE and DELETE on each topic, which are checked with the topic.</summary>
     private protected override DeleteTopicsResponse? Authorize(RequestContext context, DeleteTopicsRequest request) => null;

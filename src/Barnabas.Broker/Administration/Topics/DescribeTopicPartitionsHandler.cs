@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Requests;
@@ -13,8 +12,7 @@ namespace Barnabas.Broker.Topics;
 /// DescribeTopicPartitions (KIP-966): lists topics by name, with at most <c>max.request.partition.size.limit</c> partitions in a response. A cursor tells where
 /// the next response starts. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DescribeTopicPartitionsHandler(Func<MetadataImage> image, Func<BrokerConfiguration> configuration)
+internal sealed class DescribeTopicPartitionsHandler(Func<MetadataImage> image, Func<BrokerConfiguration> configuration)
     : ApiHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>
 {
     /// <summary>Needs DESCRIBE on each topic, which is checked with the topic. A list of all topics leaves the others out.</summary>

@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
@@ -16,8 +15,7 @@ namespace Barnabas.Broker.Topics;
 /// v4 whether topics may be created; v5 offline replicas; v7 leader epochs; v8 authorized operations (those of the cluster only until v10); v10 topic ids in
 /// responses, v12 in requests; v13 an error for the whole request. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetadataHandler(
+internal sealed class MetadataHandler(
     BrokerIdentity identity,
     Func<MetadataImage> image,
     Func<BrokerConfiguration> configuration,

@@ -1,5 +1,5 @@
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Microsoft.Extensions.Logging;
 

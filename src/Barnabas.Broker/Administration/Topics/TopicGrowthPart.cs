@@ -1,6 +1,7 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;

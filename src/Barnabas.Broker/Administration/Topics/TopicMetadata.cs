@@ -1,5 +1,5 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Listeners;
+using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Microsoft.Extensions.Logging;
 

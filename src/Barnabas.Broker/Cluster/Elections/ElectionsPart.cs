@@ -10,7 +10,8 @@ using Barnabas.Metadata.Status;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Elections;

@@ -4,8 +4,8 @@ using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
 using Barnabas.Storage.Logs;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Elections;

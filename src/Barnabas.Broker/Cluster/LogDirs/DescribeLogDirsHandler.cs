@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
@@ -6,6 +5,8 @@ using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.LogDirs;
 
@@ -13,8 +14,7 @@ namespace Barnabas.Broker.LogDirs;
 /// DescribeLogDirs (KIP-113): v3 adds an error for the whole request; v4 the size of the volume (KIP-827); v5 whether the directory is cordoned, so that it
 /// gets no new replicas (KIP-1066). Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfiguration> configuration) : ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
+internal sealed class DescribeLogDirsHandler(LogManager logs, Func<BrokerConfiguration> configuration) : ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
 {
     private const long UnknownEnd = -1;
 

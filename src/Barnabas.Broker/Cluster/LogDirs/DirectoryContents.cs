@@ -1,9 +1,9 @@
 using Barnabas.Raft.Formatting;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
-using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.LogDirs;
 

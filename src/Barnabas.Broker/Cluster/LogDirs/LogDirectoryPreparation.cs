@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
@@ -13,7 +12,7 @@ using Barnabas.Raft;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Formatting;
 using Barnabas.Raft.Quorum;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;

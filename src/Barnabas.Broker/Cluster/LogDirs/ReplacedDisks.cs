@@ -1,9 +1,9 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Quorum;
-using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.LogDirs;
 

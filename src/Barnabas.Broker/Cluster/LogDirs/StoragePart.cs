@@ -2,8 +2,9 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Requests;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.LogDirs;
 

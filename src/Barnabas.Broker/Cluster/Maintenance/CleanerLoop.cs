@@ -1,8 +1,8 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Replication;
-using Barnabas.Storage;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.Maintenance;
 

@@ -1,7 +1,7 @@
 using Barnabas.Broker.Metadata;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.Maintenance;
 

@@ -1,7 +1,7 @@
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.Maintenance;
 

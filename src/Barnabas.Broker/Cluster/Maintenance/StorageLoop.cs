@@ -1,6 +1,6 @@
 using Barnabas.Broker.Background;
-using Barnabas.Storage;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.Maintenance;
 

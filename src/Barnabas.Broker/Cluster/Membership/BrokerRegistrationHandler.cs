@@ -1,5 +1,5 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
+using Barnabas.Broker.Hosting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 

@@ -1,6 +1,6 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Membership;

@@ -1,7 +1,6 @@
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Messages;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Client.Clusters;
 using Barnabas.Metadata.Images;
 using Microsoft.Extensions.Logging;

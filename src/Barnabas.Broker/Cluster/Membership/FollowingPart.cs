@@ -1,4 +1,4 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;

@@ -1,5 +1,5 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Listeners;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
@@ -7,7 +7,7 @@ using Barnabas.Metadata.Rules;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.Membership;
 

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Membership;

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Metadata;

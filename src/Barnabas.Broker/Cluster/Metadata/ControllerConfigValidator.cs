@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Configuration;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Control;
@@ -14,8 +13,7 @@ namespace Barnabas.Broker.Metadata;
 
 /// <summary>Validates configurations for the controller, using the configuration tables. Immutable.</summary>
 /// <param name="configuration">The static configuration of this node, whose values topics inherit.</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ControllerConfigValidator(BrokerConfiguration configuration) : IConfigValidator
+internal sealed class ControllerConfigValidator(BrokerConfiguration configuration) : IConfigValidator
 {
     /// <summary>Receives warnings about keys that have no effect.</summary>
     internal ILogger Logger { get; init; } = NullLogger.Instance;

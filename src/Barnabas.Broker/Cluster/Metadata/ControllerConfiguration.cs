@@ -1,8 +1,8 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Hosting;
 using Barnabas.Metadata.Control;
-using Barnabas.Storage;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Metadata;

@@ -1,6 +1,6 @@
-using System.ComponentModel;
 using System.Threading.Channels;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
@@ -18,8 +18,7 @@ namespace Barnabas.Broker.Metadata;
 /// <see cref="ControllerTerm"/>. The quorum runs beside it, on a <see cref="QuorumLoop"/>. Decisions that are waiting together share one flush.
 /// <see cref="Image"/>, <see cref="SubmitAsync"/>, <see cref="Post"/> and <see cref="Completion"/> are thread-safe; everything else belongs to the loop.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDisposable
+internal sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDisposable
 {
     /// <summary>So many records are flushed without waiting for the decisions that are queued.</summary>
     private const int MaxUnflushedRecords = 1000;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Messages;
@@ -7,8 +6,7 @@ using Barnabas.Threading;
 namespace Barnabas.Broker.Metadata;
 
 /// <summary>Settings of the <see cref="ControllerLoop"/>, with Kafka's names if it has them. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ControllerLoopOptions
+internal sealed record ControllerLoopOptions
 {
     /// <summary>The first records of a new cluster, which formatting has stored.</summary>
     public required IReadOnlyList<VersionedRecord> Bootstrap { get; init; }

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Publishing;

@@ -1,5 +1,4 @@
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Requests;

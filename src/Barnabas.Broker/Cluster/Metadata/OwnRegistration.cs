@@ -1,4 +1,5 @@
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Metadata;

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Metadata.Features;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

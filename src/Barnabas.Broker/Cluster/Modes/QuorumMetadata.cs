@@ -1,6 +1,5 @@
 using System.Runtime.ExceptionServices;
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Controllers;
@@ -25,8 +24,9 @@ using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Raft.Wire;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Modes;

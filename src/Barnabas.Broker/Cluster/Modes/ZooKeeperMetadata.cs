@@ -1,5 +1,4 @@
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Hosting;
@@ -22,8 +21,9 @@ using Barnabas.Protocol.Messages;
 using Barnabas.Raft.Consensus;
 using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Modes;

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Barnabas.Broker.Fetching;
+namespace Barnabas.Broker.Partitions;
 
 /// <summary>Identifies a partition in a fetch session: by topic id from Fetch v13 on, and by topic name before. The other one is empty. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct FetchKey(string? Topic, Guid TopicId, int Partition)
+internal readonly record struct FetchKey(string? Topic, Guid TopicId, int Partition)
 {
     public static FetchKey ByName(string topic, int partition) => new(topic, Guid.Empty, partition);
 

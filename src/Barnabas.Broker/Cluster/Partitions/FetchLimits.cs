@@ -1,15 +1,11 @@
-using System.ComponentModel;
-using Barnabas.Broker.Partitions;
-
-namespace Barnabas.Broker.Fetching;
+namespace Barnabas.Broker.Partitions;
 
 /// <summary>
 /// The limits of one fetch: the largest and the smallest size of the response, the isolation level, whether the first batch is sent even if it is larger than
 /// the limits (so that a consumer cannot get stuck), and the replica id (-1 for a consumer, -2 for a debugging consumer, which reads to the end of the log).
 /// Immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct FetchLimits(int MaxBytes, int MinBytes, IsolationLevel Isolation, bool AtLeastOneBatch, int ReplicaId)
+internal readonly record struct FetchLimits(int MaxBytes, int MinBytes, IsolationLevel Isolation, bool AtLeastOneBatch, int ReplicaId)
 {
     /// <summary>The follower's broker epoch; -1 if the request has none.</summary>
     internal long ReplicaEpoch { get; init; } = -1;

@@ -1,13 +1,11 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 
-namespace Barnabas.Broker.Fetching;
+namespace Barnabas.Broker.Partitions;
 
 /// <summary>The result of a fetch for one partition. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct FetchPartitionResult(
+internal readonly record struct FetchPartitionResult(
     ErrorCode Error,
     long HighWatermark,
     long LastStableOffset,

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 

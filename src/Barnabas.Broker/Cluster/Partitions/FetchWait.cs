@@ -1,14 +1,11 @@
-using System.ComponentModel;
-
-namespace Barnabas.Broker.Fetching;
+namespace Barnabas.Broker.Partitions;
 
 /// <summary>
 /// One long poll. It ends when its partitions have received enough bytes, when one of them changes in another way, or when its time is up. Thread-safe; the fetch
 /// request that created it disposes it. The waiting handler continues on the thread that appended, so a record reaches a waiting consumer without a detour
 /// through the thread pool.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FetchWait : IDisposable
+internal sealed class FetchWait : IDisposable
 {
     private readonly TaskCompletionSource _ended = new();
     private readonly ITimer _timer;

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Partitions;

@@ -1,15 +1,13 @@
-using System.ComponentModel;
-using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Fetching;
 using Barnabas.Metadata.Images;
 
-namespace Barnabas.Broker.Fetching;
+namespace Barnabas.Broker.Partitions;
 
 /// <summary>
 /// What a fetcher requests from one partition and, in a session, the state that it was last sent. Owned by the request that created it, or by its
 /// <see cref="FetchSession"/> (under the session's lock) once it is in one.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FetchedPartition(FetchKey key)
+internal sealed class FetchedPartition(FetchKey key)
 {
     private const long NeverTold = -1;
 

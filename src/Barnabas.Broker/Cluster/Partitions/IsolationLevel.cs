@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Barnabas.Broker.Fetching;
+namespace Barnabas.Broker.Partitions;
 
 /// <summary>Whether a reader sees records of open transactions (KIP-98).</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum IsolationLevel : sbyte
+internal enum IsolationLevel : sbyte
 {
     ReadUncommitted = 0,
     ReadCommitted = 1,

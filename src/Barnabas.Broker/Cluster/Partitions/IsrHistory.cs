@@ -1,5 +1,5 @@
 using Barnabas.Broker.History;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Partitions;
 

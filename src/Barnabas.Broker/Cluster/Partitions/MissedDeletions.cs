@@ -1,6 +1,6 @@
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Broker.Partitions;

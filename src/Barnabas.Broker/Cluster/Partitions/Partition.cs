@@ -1,16 +1,16 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.History;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Management.Moving;
 using Barnabas.Storage.Producers;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Partitions;
 
@@ -18,8 +18,7 @@ namespace Barnabas.Broker.Partitions;
 /// A partition that this broker has a replica of: its log, its <see cref="Leadership"/>, and the fetches that watch it. It lives from the metadata change
 /// that assigns it to this broker to the one that removes it. Thread-safe: each part has a short lock of its own.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class Partition
+internal sealed class Partition
 {
     private const int NoEpochSaid = -1;
 
@@ -114,7 +113,20 @@ public sealed partial class Partition
     internal AppendTimes? AppendTimes => _appendTimes;
 
     /// <summary>Leads the partition, or applies a change of its replicas. Called by the metadata publisher only.</summary>
-    internal void Lead(PartitionRegistration partition) => LeadAmong(partition, partition.Replicas.Length);
+    internal void Lead(PartitionRegistration partition)
+    {
+        Volatile.Write(ref _replicas, partition.Replicas.Length);
+        AsFollower.OnLeading(partition);
+        if (_leadership.Lead(partition, partition.Replicas.Length))
+        {
+            EndPolls();
+        }
+        else
+        {
+            // A broker may have become a replica, or ceased to be one.
+            _followers.MakeDue();
+        }
+    }
 
     /// <summary>Follows another broker, or none while there is no leader. Returns whether the role is new. Called by the metadata publisher only.</summary>
     internal bool Follow(PartitionRegistration partition) => Follow(partition, new(partition.Leader, partition.LeaderEpoch, IsLeader: false));
@@ -402,21 +414,6 @@ public sealed partial class Partition
         _leadership.Leave(role, ErrorCode.NotLeaderOrFollower);
         EndPolls();
         return true;
-    }
-
-    private void LeadAmong(PartitionRegistration partition, int replicas)
-    {
-        Volatile.Write(ref _replicas, replicas);
-        AsFollower.OnLeading(partition);
-        if (_leadership.Lead(partition, replicas))
-        {
-            EndPolls();
-        }
-        else
-        {
-            // A broker may have become a replica, or ceased to be one.
-            _followers.MakeDue();
-        }
     }
 
     private AppendResult AppendUnflushed(Memory<byte> batches, int leaderEpoch, AppendOrigin origin)

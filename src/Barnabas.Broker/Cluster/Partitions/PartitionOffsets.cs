@@ -1,7 +1,6 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Partitions;
 

@@ -1,6 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
+using Barnabas.Storage.Logs;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Partitions;

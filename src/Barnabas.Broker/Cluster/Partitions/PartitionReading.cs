@@ -1,4 +1,3 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Partitions;
@@ -8,8 +7,7 @@ namespace Barnabas.Broker.Partitions;
 /// The partitions that this broker hosts, by topic name and by topic id. Only the metadata publisher writes it; all handlers read it without a lock (at most
 /// two lookups, no allocation).
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PartitionTable
+internal sealed class PartitionTable
 {
     private readonly ConcurrentDictionary<string, HostedTopic> _byName = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Guid, HostedTopic> _byId = new();

@@ -1,5 +1,3 @@
-using Barnabas.Broker.Fetching;
-
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>One partition of a <see cref="FetchWatch"/>. It is either due, so that the next fetch reads it, or quiet. Thread-safe.</summary>

@@ -3,6 +3,7 @@ using Barnabas.Broker.RemoteLogs;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Reading;
 using Barnabas.Storage.Tiering.Stores;

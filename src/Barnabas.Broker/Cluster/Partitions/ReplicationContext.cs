@@ -3,6 +3,7 @@ using Barnabas.Broker.History;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Partitions;
 

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using Barnabas.Broker.Quotas;
 using Barnabas.Network.Brokers;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Partitions;
 

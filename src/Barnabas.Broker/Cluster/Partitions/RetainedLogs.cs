@@ -1,6 +1,9 @@
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Partitions;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Replication;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Partitions;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
@@ -8,14 +7,13 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Raft.Quorum;
 
-namespace Barnabas.Broker.Cluster;
+namespace Barnabas.Broker.Quorum;
 
 /// <summary>
 /// DescribeQuorum (KIP-595): the request must name exactly one partition, that of the metadata log. v1 adds the times of the voters' last fetches (KIP-836); v2
 /// adds directory ids, error messages and the controllers' endpoints (KIP-853). Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DescribeQuorumHandler(Func<QuorumDescription> quorum, Func<MetadataImage> image) : ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse>
+internal sealed class DescribeQuorumHandler(Func<QuorumDescription> quorum, Func<MetadataImage> image) : ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse>
 {
     private const short FirstVersionWithDirectories = 2;
 

@@ -1,17 +1,15 @@
-using System.ComponentModel;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Broker.Cluster;
+namespace Barnabas.Broker.Quorum;
 
 /// <summary>
 /// UpdateFeatures (KIP-584): v0 allows downgrades with a flag; v1 has upgrade types and a dry run; v2 has no results for single features, because either all
 /// are updated or none. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class UpdateFeaturesHandler(IActiveController controller, TimeProvider time) : ApiHandler<UpdateFeaturesRequest, UpdateFeaturesResponse>
+internal sealed class UpdateFeaturesHandler(IActiveController controller, TimeProvider time) : ApiHandler<UpdateFeaturesRequest, UpdateFeaturesResponse>
 {
     private const string FailedForAll = "The update failed for all features since the following feature had an error: ";
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Barnabas.Broker.History;
 using Barnabas.Protocol.Diagnostics;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;
 using Microsoft.Extensions.Logging;

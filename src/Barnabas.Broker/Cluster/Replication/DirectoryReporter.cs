@@ -1,14 +1,14 @@
 using System.Collections.Concurrent;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Controllers;
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;

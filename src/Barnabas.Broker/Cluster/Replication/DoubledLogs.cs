@@ -1,5 +1,6 @@
 using Barnabas.Metadata.Images;
 using Barnabas.Storage;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.Replication;
 

@@ -1,4 +1,4 @@
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Replication;
 

@@ -1,4 +1,4 @@
-using Barnabas.Broker.Fetching;
+using Barnabas.Broker.Partitions;
 
 namespace Barnabas.Broker.Replication;
 

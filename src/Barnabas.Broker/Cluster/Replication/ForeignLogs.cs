@@ -2,6 +2,8 @@ using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Replication;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.Replication;
 

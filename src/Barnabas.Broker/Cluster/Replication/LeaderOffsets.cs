@@ -1,7 +1,7 @@
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Replication;
 

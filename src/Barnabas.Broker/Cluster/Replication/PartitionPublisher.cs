@@ -8,6 +8,8 @@ using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;

@@ -4,7 +4,7 @@ using Barnabas.Broker.RemoteLogs;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Reading;
 using Barnabas.Storage.Tiering.Stores;

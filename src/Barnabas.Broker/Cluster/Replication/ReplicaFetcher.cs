@@ -6,7 +6,7 @@ using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;

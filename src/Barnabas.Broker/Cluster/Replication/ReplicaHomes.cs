@@ -4,6 +4,8 @@ using Barnabas.Protocol.Wire;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Replication;
 

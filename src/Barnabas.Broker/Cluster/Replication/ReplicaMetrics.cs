@@ -5,6 +5,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Management;
 
 namespace Barnabas.Broker.Replication;
 

@@ -1,15 +1,17 @@
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.LogDirs;
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Management;
 using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;

@@ -1,8 +1,8 @@
 using Barnabas.Client.Clusters;
 using Barnabas.Metadata.Control.Recovery;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;

@@ -6,11 +6,12 @@ using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
-using Barnabas.Storage;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Replication;

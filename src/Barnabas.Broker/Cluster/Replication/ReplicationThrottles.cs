@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Quotas;
 using Barnabas.Metadata.Images;
 

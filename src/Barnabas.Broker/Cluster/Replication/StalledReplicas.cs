@@ -1,6 +1,8 @@
 using Barnabas.Storage;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk.Watching;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Replication;
 

@@ -7,6 +7,7 @@ using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Loading;
 using Barnabas.Storage.Management.Moving;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Replication;
 

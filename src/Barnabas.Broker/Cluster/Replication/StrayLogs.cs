@@ -8,6 +8,7 @@ using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Loading;
 using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Broker.Replication;

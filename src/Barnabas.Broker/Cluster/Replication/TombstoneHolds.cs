@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Replication;
 

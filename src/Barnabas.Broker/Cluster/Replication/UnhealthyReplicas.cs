@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Barnabas.Broker.Partitions;
 using Barnabas.Storage;
 using Barnabas.Storage.Disk.Watching;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Replication;
 

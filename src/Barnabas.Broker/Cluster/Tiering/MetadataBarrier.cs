@@ -1,5 +1,5 @@
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Modes;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;

@@ -1,5 +1,5 @@
-using Barnabas.Storage;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tiering.Catalog;
 using Microsoft.Extensions.Logging;
 

@@ -8,7 +8,7 @@ using Barnabas.Broker.Peers;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Stores;

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.ZooKeeperMode.Controlling;
@@ -8,7 +9,7 @@ using Barnabas.Broker.ZooKeeperMode.Store;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 

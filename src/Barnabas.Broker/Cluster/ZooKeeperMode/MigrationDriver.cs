@@ -1,8 +1,9 @@
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Peers;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.ZooKeeperMode.Controlling;
 using Barnabas.Broker.ZooKeeperMode.Store;
 using Barnabas.Metadata.Control;

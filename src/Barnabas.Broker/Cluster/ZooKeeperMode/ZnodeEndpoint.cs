@@ -1,8 +1,8 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
 using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Znodes;

@@ -1,5 +1,5 @@
 using System.Net;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;

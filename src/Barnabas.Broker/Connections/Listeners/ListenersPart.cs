@@ -1,7 +1,7 @@
 using Barnabas.Broker.Authentication;
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tls;
 using Barnabas.Network.Serving;

@@ -1,8 +1,8 @@
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Peers;

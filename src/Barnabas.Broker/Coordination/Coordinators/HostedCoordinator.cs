@@ -1,6 +1,6 @@
 using Barnabas.Broker.Checks;
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Publishing;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Metadata.Images;

@@ -1,7 +1,7 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Memory;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Coordinators;
 

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Groups.Streams;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Streams;
 using Barnabas.Metadata.Images;

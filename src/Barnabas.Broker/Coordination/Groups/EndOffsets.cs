@@ -4,7 +4,7 @@ using Barnabas.Broker.Peers;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Groups;
 

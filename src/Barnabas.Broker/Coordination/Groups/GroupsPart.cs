@@ -4,6 +4,7 @@ using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState;
 using Barnabas.Memory;

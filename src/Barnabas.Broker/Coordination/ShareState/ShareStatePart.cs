@@ -2,6 +2,7 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState.Apis;
 using Barnabas.Broker.Topics;
@@ -11,7 +12,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.ShareState;

@@ -6,7 +6,7 @@ using Barnabas.Coordination.Transactions;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Transactions;

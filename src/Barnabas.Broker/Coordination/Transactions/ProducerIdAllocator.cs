@@ -1,17 +1,15 @@
-using System.ComponentModel;
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 
-namespace Barnabas.Broker.Producing;
+namespace Barnabas.Broker.Transactions;
 
 /// <summary>
 /// Hands out producer ids, each only once in the lifetime of the cluster. The broker gets them from the controller in blocks (KIP-730). The rest of a block is
 /// lost when the broker stops. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ProducerIdAllocator
+internal sealed partial class ProducerIdAllocator
 {
     private readonly IActiveController _controller;
     private readonly int _brokerId;

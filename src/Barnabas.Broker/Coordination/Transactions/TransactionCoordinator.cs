@@ -1,7 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Coordinators;
 using Barnabas.Broker.Partitions;
-using Barnabas.Broker.Producing;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Metadata;

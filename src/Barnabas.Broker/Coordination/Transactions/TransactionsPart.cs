@@ -7,7 +7,7 @@ using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
-using Barnabas.Broker.Producing;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Memory;

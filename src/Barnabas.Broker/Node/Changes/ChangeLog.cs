@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Requests;

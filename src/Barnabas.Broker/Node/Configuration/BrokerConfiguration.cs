@@ -41,7 +41,7 @@ public sealed class BrokerConfiguration
     public IReadOnlyList<string> Errors { get; }
 
     /// <summary>The configuration of every topic without overrides.</summary>
-    public TopicConfiguration TopicDefaults { get; }
+    internal TopicConfiguration TopicDefaults { get; }
 
     /// <summary>Keys in the file that no table declares. They are kept and shown, but have no effect.</summary>
     /// <remarks>Do not log them: the lines of a private key become such keys if their backslashes are missing.</remarks>
@@ -209,7 +209,7 @@ public sealed class BrokerConfiguration
 
     // Quorum
     /// <summary>The static voters. Empty on a single node, which then forms the quorum alone.</summary>
-    public IReadOnlyList<QuorumVoter> QuorumVoters { get; }
+    internal IReadOnlyList<QuorumVoter> QuorumVoters { get; }
 
     /// <summary>The servers through which a node without a list of voters finds its quorum.</summary>
     public IReadOnlyList<string> QuorumBootstrapServers => Get(QuorumConfigs.ControllerQuorumBootstrapServers);
@@ -352,7 +352,7 @@ public sealed class BrokerConfiguration
     /// Returns the configuration of a topic with these overrides. Invalid overrides are ignored; <see cref="TopicConfigurationRules.Validate(IReadOnlyDictionary{string, string})"/> rejects them
     /// beforehand.
     /// </summary>
-    public TopicConfiguration ForTopic(IReadOnlyDictionary<string, string> overrides) =>
+    internal TopicConfiguration ForTopic(IReadOnlyDictionary<string, string> overrides) =>
         overrides.Count == 0 ? TopicDefaults : new TopicConfiguration(this, _layers, overrides);
 
     internal TopicConfiguration ForReplicas(string topic, IReadOnlyDictionary<string, string> overrides, bool pausesCleanup) =>
@@ -364,7 +364,7 @@ public sealed class BrokerConfiguration
     /// <summary>
     /// Returns every declared key that is not internal, and every other key that is set, in the form that DescribeConfigs reports for this broker.
     /// </summary>
-    public IEnumerable<ConfigEntry> Describe()
+    internal IEnumerable<ConfigEntry> Describe()
     {
         HashSet<string> names = [.. ConfigTable.Broker.Definitions.Where(definition => !definition.IsInternal && definition.Status != ConfigStatus.Only39).Select(definition => definition.Name)];
         names.UnionWith(_layers.File.Keys.Except(Unknown.PossibleSecrets));
@@ -374,7 +374,7 @@ public sealed class BrokerConfiguration
     }
 
     /// <summary>Returns the dynamic defaults of the whole cluster, in the form that DescribeConfigs reports for the broker with an empty name.</summary>
-    public IEnumerable<ConfigEntry> DescribeClusterDefaults() =>
+    internal IEnumerable<ConfigEntry> DescribeClusterDefaults() =>
         _layers.ClusterWide.Select(pair => Describe(pair.Key, synonym => synonym.Source == ConfigSource.DynamicDefaultBroker) is var entry && entry.IsSensitive
             ? entry
             : entry with { Value = SecretText.Redact(pair.Value) });

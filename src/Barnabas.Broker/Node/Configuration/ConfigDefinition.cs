@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Configuration.Constraints;
 
 namespace Barnabas.Broker.Configuration;
@@ -7,8 +6,7 @@ namespace Barnabas.Broker.Configuration;
 /// Everything that is known about one configuration key. This one declaration drives parsing, DescribeConfigs, dynamic updates and the documentation.
 /// Immutable.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfigDefinition(string Name, ConfigType Type, ConfigImportance Importance, ConfigUpdateMode UpdateMode)
+internal sealed record ConfigDefinition(string Name, ConfigType Type, ConfigImportance Importance, ConfigUpdateMode UpdateMode)
 {
     /// <summary>The default as Kafka prints it; null if the key has no default, or null is the default.</summary>
     public string? DefaultText { get; internal init; }

@@ -1,7 +1,7 @@
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>One key of a resource in the form that DescribeConfigs reports. The value is null if it is sensitive.</summary>
-public sealed record ConfigEntry(
+internal sealed record ConfigEntry(
     string Name,
     string? Value,
     ConfigSource Source,

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration;
 
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum ConfigImportance
+internal enum ConfigImportance
 {
     High,
     Medium,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Implements APPEND and SUBTRACT of IncrementalAlterConfigs, for keys of type list.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConfigListEdit
+internal static class ConfigListEdit
 {
     /// <summary>Adds the elements that the list does not contain yet. If the key is not set, they are added to its default.</summary>
     public static string Append(ConfigDefinition definition, string? current, string elements)

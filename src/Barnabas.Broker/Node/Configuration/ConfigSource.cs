@@ -1,7 +1,7 @@
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Where the value of a configuration key comes from, with its number in DescribeConfigs responses.</summary>
-public enum ConfigSource : sbyte
+internal enum ConfigSource : sbyte
 {
     Unknown = 0,
     DynamicTopic = 1,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Whether a configuration key has an effect on this broker.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum ConfigStatus
+internal enum ConfigStatus
 {
     /// <summary>Parsed, checked and shown, but without effect yet. The broker warns about the key at start.</summary>
     NotActedOn,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Rules;
@@ -6,8 +5,7 @@ using Barnabas.Metadata.Rules;
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>All keys of one resource type, from both Kafka 4.4 and 3.9. If the two versions differ, 4.4 applies. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConfigTable
+internal sealed class ConfigTable
 {
     private const string ListenerPrefix = "listener.name.";
     private readonly Dictionary<string, ConfigDefinition> _byName;

@@ -1,7 +1,7 @@
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Type of a configuration key, with its number in DescribeConfigs responses (<c>ConfigType</c>).</summary>
-public enum ConfigType : sbyte
+internal enum ConfigType : sbyte
 {
     Unknown = 0,
     Boolean = 1,

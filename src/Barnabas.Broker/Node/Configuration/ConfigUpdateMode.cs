@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>How a broker's configuration key can be changed.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum ConfigUpdateMode
+internal enum ConfigUpdateMode
 {
     /// <summary>Only by a restart.</summary>
     ReadOnly,

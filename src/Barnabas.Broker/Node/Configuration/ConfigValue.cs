@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using Barnabas.Broker.Configuration.Constraints;
 using Barnabas.Network.Security;
@@ -10,8 +9,7 @@ namespace Barnabas.Broker.Configuration;
 /// Converts strings to values and back. Depending on the type of its key, a value is a <see cref="bool"/>, <see cref="int"/>, <see cref="short"/>,
 /// <see cref="long"/>, <see cref="double"/>, <see cref="string"/> (also for classes and passwords) or a list of strings.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConfigValue
+internal static class ConfigValue
 {
     /// <summary>Parses and checks the text of a key. On failure, the error names the key, the value and what is allowed.</summary>
     public static bool TryParse(ConfigDefinition definition, string text, out object? value, out string? error)

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Barnabas.Broker.Configuration.Definitions;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Warnings about configuration keys that have no effect or are in conflict.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static partial class ConfigurationLog
+internal static partial class ConfigurationLog
 {
     public static void WarnOfKeysWithoutEffect(ILogger logger, BrokerConfiguration configuration)
     {

@@ -1,7 +1,6 @@
-using System.ComponentModel;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Configuration;
@@ -9,8 +8,7 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>
 /// The broker's current configuration: its file, overridden by the dynamic values in the metadata. Written by the metadata loop, read by any thread.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadataPublisher
+internal sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetadataPublisher
 {
     private volatile BrokerConfiguration _value = initial;
     private volatile bool _isMetadataUnverified;

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using Barnabas.Broker.Configuration.Definitions;
 using static Barnabas.Broker.Configuration.Definitions.ListenersConfigs;
 using static Barnabas.Broker.Configuration.Definitions.TlsConfigs;
@@ -7,8 +6,7 @@ using static Barnabas.Broker.Configuration.Definitions.TlsConfigs;
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Checks which keys of a running broker may change, and to which values. Clients receive the messages with INVALID_REQUEST.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class DynamicBrokerRules
+internal static class DynamicBrokerRules
 {
     private static readonly FrozenSet<string> OnlyOfListeners = FrozenSet.Create(
         StringComparer.Ordinal,

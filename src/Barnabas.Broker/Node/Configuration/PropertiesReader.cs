@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Java;
@@ -8,8 +7,7 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>
 /// Reads the properties of a broker's configuration file and the overrides on the command line. <see cref="JavaProperties"/> implements the format.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class PropertiesReader
+internal static class PropertiesReader
 {
     /// <summary>In a value, stands for the directory of the file, so that a node's folder can move.</summary>
     internal const string OwnDirectory = "${barnabas.config.dir}";

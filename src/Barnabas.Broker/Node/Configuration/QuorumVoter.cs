@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>One <c>id@host:port</c> entry of <c>controller.quorum.voters</c>. Immutable.</summary>
-public sealed record QuorumVoter(int Id, string Host, int Port)
+internal sealed record QuorumVoter(int Id, string Host, int Port)
 {
     internal static QuorumVoter? TryParse(string text)
     {

@@ -1,7 +1,6 @@
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata;
 using Barnabas.Protocol.Copying;
-using Barnabas.Storage;
 using Barnabas.Storage.Configuration;
 using static Barnabas.Broker.Configuration.Definitions.LogsConfigs;
 
@@ -10,7 +9,7 @@ namespace Barnabas.Broker.Configuration;
 /// <summary>
 /// The configuration of a topic: its own overrides, then the broker's values (<see cref="ConfigDefinition.BrokerKey"/>), then the defaults. Immutable.
 /// </summary>
-public sealed class TopicConfiguration
+internal sealed class TopicConfiguration
 {
     private readonly ConfigLayers _layers;
     private readonly Dictionary<string, object?> _values = new(StringComparer.Ordinal);

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Barnabas.Broker.Configuration.Definitions;
 
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>Checks the overrides of topics. Clients receive the messages with INVALID_CONFIG.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class TopicConfigurationRules
+internal static class TopicConfigurationRules
 {
     /// <summary>Checks the complete overrides of a topic. Returns null if they are valid, otherwise the first error.</summary>
     public static string? Validate(IReadOnlyDictionary<string, string?> overrides) => Validate(overrides, allowsTiering: false);

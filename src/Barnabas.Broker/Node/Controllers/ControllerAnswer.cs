@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Broker.Controllers;

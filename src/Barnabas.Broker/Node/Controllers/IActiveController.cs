@@ -1,15 +1,13 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Broker.Cluster;
+namespace Barnabas.Broker.Controllers;
 
 /// <summary>
 /// The active controller, wherever it runs. A call completes when its records are committed and this broker has applied them. If the controller refuses
 /// something, the response says so. Thread-safe.
 /// </summary>
 /// <exception cref="ControllerUnavailableException">Thrown by any call if there is no active controller, or it lost leadership before the commit.</exception>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public interface IActiveController
+internal interface IActiveController
 {
     Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request);
 

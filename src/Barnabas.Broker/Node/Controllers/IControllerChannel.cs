@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
 

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 
 namespace Barnabas.Broker.Controllers;

@@ -1,6 +1,6 @@
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.History;
 

@@ -2,8 +2,8 @@ using Barnabas.Coordination.Groups;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.History;
 

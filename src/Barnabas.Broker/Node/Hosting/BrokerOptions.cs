@@ -1,6 +1,6 @@
 using System.Net;
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Client.Clusters;
 using Barnabas.Memory;
@@ -8,7 +8,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Transports;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Threading;
@@ -52,7 +52,7 @@ public sealed record BrokerOptions
     internal IMetadataPublisher? Witness { get; init; }
 
     /// <summary>The disk that holds the log directories.</summary>
-    public IDisk Disk { get; init; } = FileDisk.Instance;
+    internal IDisk Disk { get; init; } = FileDisk.Instance;
 
     /// <summary>Lets a broker that was killed prove that it has lost nothing. Null by default on a simulated disk.</summary>
     internal IHostMemory? HostMemory
@@ -95,7 +95,7 @@ public sealed record BrokerOptions
     internal Func<string, IPAddress[]> LookUpHost { get; init; } = Dns.GetHostAddresses;
 
     /// <summary>Called once for every handler at start, so that tests can observe or replace it.</summary>
-    public Func<IApiHandler, IApiHandler> Decorate { get; init; } = static handler => handler;
+    internal Func<IApiHandler, IApiHandler> Decorate { get; init; } = static handler => handler;
 
     /// <summary>
     /// Seed of every random choice in the broker (ids, jitter, placement). Each start on the same directories needs a new seed, because the broker's

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Metadata.Records;
 
 namespace Barnabas.Broker.Hosting;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Configuration;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Configs;
@@ -11,8 +10,7 @@ namespace Barnabas.Broker.Loggers;
 /// Shows and changes log levels in the form that DescribeConfigs and IncrementalAlterConfigs use: one key for each logger, with Kafka's level names.
 /// Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LoggerConfigs(LoggerLevels loggers)
+internal sealed class LoggerConfigs(LoggerLevels loggers)
 {
     private static readonly (string Name, LogLevel Level)[] Levels =
     [

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Barnabas.Protocol.Diagnostics;
 using Microsoft.Extensions.Logging;
 
@@ -11,8 +10,7 @@ namespace Barnabas.Broker.Loggers;
 /// </summary>
 /// <param name="inner">The underlying logging, which this class owns.</param>
 /// <param name="root">The level of loggers that have none of their own.</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LoggerLevels(ILoggerFactory inner, LogLevel root) : ILoggerFactory
+internal sealed class LoggerLevels(ILoggerFactory inner, LogLevel root) : ILoggerFactory
 {
     /// <summary>The root logger: its level applies to every logger that has none.</summary>
     public const string Root = "root";

@@ -1,5 +1,5 @@
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 
 namespace Barnabas.Broker.Parts;

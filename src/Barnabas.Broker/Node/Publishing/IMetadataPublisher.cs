@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Barnabas.Metadata.Images;
 
-namespace Barnabas.Broker.Metadata;
+namespace Barnabas.Broker.Publishing;
 
 /// <summary>A component of the broker that follows the committed metadata.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public interface IMetadataPublisher
+internal interface IMetadataPublisher
 {
     /// <summary>
     /// Called on the metadata loop for every change, in order. The first change leads from the empty image to the loaded one. Must not block for long; slow

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Threading;
 

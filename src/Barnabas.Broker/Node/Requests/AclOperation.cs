@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Barnabas.Broker.Cluster;
+namespace Barnabas.Broker.Requests;
 
 /// <summary>An operation that can be allowed or denied on a resource, with its number in the protocol.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum AclOperation : sbyte
+internal enum AclOperation : sbyte
 {
     Read = 3,
     Write = 4,

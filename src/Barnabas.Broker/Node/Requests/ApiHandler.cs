@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
@@ -6,8 +5,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Requests;
 
 /// <summary>The base of the handlers: decodes the body and passes the message to <see cref="AnswerAsync"/>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class ApiHandler<TRequest, TResponse> : IApiHandler
+internal abstract class ApiHandler<TRequest, TResponse> : IApiHandler
     where TRequest : class, IRequest, IMessageType<TRequest>, new()
     where TResponse : class, IResponse
 {

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
-namespace Barnabas.Broker.Cluster;
+namespace Barnabas.Broker.Requests;
 
 /// <summary>
 /// The operations that a client may perform on a resource, as the bit set that responses carry (KIP-430): bit n stands for the operation with number n. Without
 /// an authorizer, all operations of the resource type are allowed. Stateless.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public static class AuthorizedOperations
+internal static class AuthorizedOperations
 {
     /// <summary>The value in a response if the client did not ask for authorized operations.</summary>
     public const int NotAsked = int.MinValue;

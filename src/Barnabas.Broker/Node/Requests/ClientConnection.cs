@@ -9,7 +9,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Requests;
 
 /// <summary>What the broker knows about an open client connection. Only the connection's receive loop changes it.</summary>
-public sealed class ClientConnection(string listenerName, EndPoint? remote)
+internal sealed class ClientConnection(string listenerName, EndPoint? remote)
 {
     private string? _memoryOwner;
 

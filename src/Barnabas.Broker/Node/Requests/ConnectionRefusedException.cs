@@ -1,7 +1,4 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Requests;
 
 /// <summary>Thrown if the only reaction that the protocol allows is to close the connection. The message is logged.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConnectionRefusedException(string message) : Exception(message);
+internal sealed class ConnectionRefusedException(string message) : Exception(message);

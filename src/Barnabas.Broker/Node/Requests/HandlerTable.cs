@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Barnabas.Protocol.Apis;
 
 namespace Barnabas.Broker.Requests;
 
 /// <summary>The APIs that a listener serves and lists in ApiVersions. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HandlerTable
+internal sealed class HandlerTable
 {
     private readonly IApiHandler?[] _byKey;
 

@@ -4,7 +4,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Requests;
 
 /// <summary>Handles the requests of one API. Thread-safe, because many connections send requests at the same time.</summary>
-public interface IApiHandler
+internal interface IApiHandler
 {
     ApiKey Key { get; }
 

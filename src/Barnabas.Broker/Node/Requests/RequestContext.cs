@@ -6,7 +6,7 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Broker.Requests;
 
 /// <summary>What a handler knows about a request besides its body. Owned by the request.</summary>
-public sealed partial class RequestContext
+internal sealed class RequestContext
 {
     private readonly InboundRequest? _origin;
 
@@ -89,7 +89,7 @@ public sealed partial class RequestContext
     internal void LeaveQueue() => _origin?.LeaveQueue();
 
     /// <summary>The threads for <see cref="Offload"/>.</summary>
-    internal DiskThreads Threads { get; init; }
+    internal DiskThreads Threads { get; }
 
     /// <summary>
     /// Runs work that is slow or waits for a disk off the receiving thread, which also serves other connections. The next request of this connection waits

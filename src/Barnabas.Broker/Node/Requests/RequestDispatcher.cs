@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Text;
 using Barnabas.Broker.Quotas;
 using Barnabas.Memory;
@@ -15,8 +14,7 @@ namespace Barnabas.Broker.Requests;
 /// Passes each request to its handler, and the response to the connection. Thread-safe, because it runs on the receive loops of all connections of a listener.
 /// If a handler completes synchronously, everything happens on that one thread.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class RequestDispatcher : IRequestProcessor
+internal sealed partial class RequestDispatcher : IRequestProcessor
 {
     private const int ApiVersionOffset = 2;
     private const int CorrelationIdOffset = 4;

@@ -4,8 +4,8 @@ using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Metadata.Status;
 using Barnabas.Protocol.History;
-using Barnabas.Storage;
 using Barnabas.Storage.Disk.Watching;
+using Barnabas.Storage.Management;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Monitoring;

@@ -6,6 +6,7 @@ using Barnabas.Broker.Modes;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Status;

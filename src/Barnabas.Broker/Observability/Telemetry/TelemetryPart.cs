@@ -1,5 +1,5 @@
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Microsoft.Extensions.Logging;

@@ -2,6 +2,7 @@ using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Topics;
 using Barnabas.Coordination.Groups;

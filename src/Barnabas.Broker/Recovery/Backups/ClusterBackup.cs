@@ -1,4 +1,4 @@
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 
 namespace Barnabas.Broker.Backups;
 

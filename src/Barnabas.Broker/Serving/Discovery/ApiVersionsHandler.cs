@@ -1,4 +1,4 @@
-using System.ComponentModel;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
@@ -6,7 +6,7 @@ using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Broker.Cluster;
+namespace Barnabas.Broker.Discovery;
 
 /// <summary>
 /// ApiVersions: lists the APIs that the listener serves, taken from its handler table. v3 adds the name and version of the client's software (KIP-511) and
@@ -14,8 +14,7 @@ namespace Barnabas.Broker.Cluster;
 /// cluster and the broker that it means to reach (KIP-1242). A request of a newer, unknown version is answered
 /// in v0 with only the supported versions of ApiVersions. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, ApiVersionsResponse>
+internal sealed class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, ApiVersionsResponse>
 {
     private const short FirstVersionWithSoftware = 3;
     private const short FirstVersionWithZeroLevels = 4;

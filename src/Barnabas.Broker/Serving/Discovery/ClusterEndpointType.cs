@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace Barnabas.Broker.Cluster;
+namespace Barnabas.Broker.Discovery;
 
 /// <summary>Whether a client asks for the addresses of brokers or of controllers (KIP-919), with the number in the protocol.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum ClusterEndpointType : sbyte
+internal enum ClusterEndpointType : sbyte
 {
     Broker = 1,
     Controller = 2,

@@ -1,18 +1,17 @@
-using System.ComponentModel;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Broker.Cluster;
+namespace Barnabas.Broker.Discovery;
 
 /// <summary>
 /// DescribeCluster (KIP-700): in v1 the client says whether it asks for brokers or controllers (KIP-919), which must match the listener; v2 adds fenced brokers
 /// (KIP-1073). Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DescribeClusterHandler(BrokerIdentity identity, Func<MetadataImage> image, ClusterEndpointType endpoints)
+internal sealed class DescribeClusterHandler(BrokerIdentity identity, Func<MetadataImage> image, ClusterEndpointType endpoints)
     : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>
 {
     /// <summary>The leader of the quorum, or -1. Admin clients send their requests to the controller that the response names.</summary>

@@ -1,9 +1,9 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Peers;
 using Barnabas.Broker.Requests;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
@@ -9,11 +8,10 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using PartitionResult = Barnabas.Protocol.Messages.DeleteRecordsResponse.DeleteRecordsPartitionResult;
 
-namespace Barnabas.Broker.Offsets;
+namespace Barnabas.Broker.Fetching;
 
 /// <summary>DeleteRecords (KIP-107): moves the log start offset, on all replicas; -1 means up to the high watermark. Thread-safe.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse>
+internal sealed class DeleteRecordsHandler(PartitionTable partitions) : ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse>
 {
     private const long NoLowWatermark = -1;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Barnabas.Broker.Partitions;
@@ -10,8 +9,7 @@ namespace Barnabas.Broker.Fetching;
 /// The relation of a fetch request to a fetch session (KIP-227): it has none, opens one or continues one. Determines which partitions are read and which results
 /// belong in the response. Owned by the request.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class FetchContext
+internal sealed class FetchContext
 {
     /// <summary>The partitions of a cluster bound the size of a session, but a client can invent any number of others.</summary>
     private const int MaxUnknownPartitions = 10_000;

@@ -1,4 +1,4 @@
-using System.ComponentModel;
+using Barnabas.Broker.Partitions;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -11,8 +11,7 @@ namespace Barnabas.Broker.Fetching;
 /// Down-converts records for old clients: to message format v0 up to Fetch v1, and to v1 up to Fetch v3. Later versions get the range of the file unchanged. That
 /// includes zstd before v10 (KIP-110), which some clients of these versions can read. Stateless.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logger)
+internal sealed partial class FetchDownConverter(ILogger<FetchDownConverter> logger)
 {
     private const short FirstVersionWithMagic1 = 2;
     private const short FirstVersionWithMagic2 = 4;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Partitions;
@@ -17,8 +16,7 @@ namespace Barnabas.Broker.Fetching;
 /// whole response, but always returns at least one batch; v4 adds the isolation level; v7 sessions (KIP-227); v9 leader epochs; v10 zstd; v12 reports log
 /// divergence; v13 identifies topics by id; v15 moves the replica id into a tagged field; v16 names the current leader. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
+internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
 {
     private const short FirstVersionWithRacks = 11;
     private const short FirstVersionWithTopicIds = 13;

@@ -1,3 +1,5 @@
+using Barnabas.Broker.Partitions;
+
 namespace Barnabas.Broker.Fetching;
 
 /// <summary>The lists in which a fetch reads its partitions. Owned by the request from its first read until its response is built.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -7,8 +6,7 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Broker.Fetching;
 
 /// <summary>Reads the partitions of a fetch in order until the size limit is used up. Thread-safe.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class FetchReader(PartitionTable partitions)
+internal sealed class FetchReader(PartitionTable partitions)
 {
     public List<(FetchedPartition Partition, FetchPartitionResult Result)> Read(IReadOnlyList<FetchedPartition> asked, FetchLimits limits, out FetchOutcome outcome)
     {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Partitions;
 using Barnabas.Memory;
 
@@ -8,8 +7,7 @@ namespace Barnabas.Broker.Fetching;
 /// An incremental fetch session (KIP-227): the partitions a fetcher follows, in the order in which they are served, and the epoch
 /// that its next request must carry. Owned by the fetch request that holds <see cref="Gate"/>.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower, long createdMs)
+internal sealed class FetchSession(int id, bool usesTopicIds, bool isFromFollower, long createdMs)
 {
     public const int InvalidId = 0;
     public const int InitialEpoch = 0;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Barnabas.Broker.Partitions;
 using Barnabas.Memory;
 using Barnabas.Network.Brokers;
@@ -12,8 +11,7 @@ namespace Barnabas.Broker.Fetching;
 /// smaller, older one. Otherwise the fetcher gets no session and continues with full requests (KIP-227). Thread-safe; finding a
 /// session takes no lock.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class FetchSessionCache
+internal sealed class FetchSessionCache
 {
     /// <summary>How long an unused session keeps its slot, and how old a session must be before a larger one can replace it, in milliseconds.</summary>
     public const long EvictionMs = 120_000;

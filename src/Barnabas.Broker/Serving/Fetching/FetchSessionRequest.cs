@@ -1,11 +1,10 @@
-using System.ComponentModel;
+using Barnabas.Broker.Partitions;
 using Barnabas.Memory;
 
 namespace Barnabas.Broker.Fetching;
 
 /// <summary>The session part of a fetch request: which session, at which epoch, and what to add to it and to remove from it. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FetchSessionRequest(
+internal sealed record FetchSessionRequest(
     int SessionId,
     int Epoch,
     bool UsesTopicIds,

@@ -1,3 +1,5 @@
+using Barnabas.Broker.Partitions;
+
 namespace Barnabas.Broker.Fetching;
 
 /// <summary>Everything outside a partition that decides what a fetch at its end returns. When the terms of a session change, all its partitions are read again.</summary>

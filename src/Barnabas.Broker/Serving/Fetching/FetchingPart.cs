@@ -1,5 +1,4 @@
 using Barnabas.Broker.Metadata;
-using Barnabas.Broker.Offsets;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Requests;

@@ -1,20 +1,17 @@
-using System.ComponentModel;
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
-namespace Barnabas.Broker.Offsets;
+namespace Barnabas.Broker.Fetching;
 
 /// <summary>
 /// ListOffsets: v0 returns up to max_num_offsets segment boundaries, later versions one offset with its timestamp. v2 adds the isolation level, v4 leader
 /// epochs, v7 the offset of the largest timestamp (-3), v8 the earliest local offset (-4), v9 the last tiered offset (-5), v10 a timeout for searches in
 /// the object store, v11 the earliest offset pending upload (-6). Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<ListOffsetsRequest, ListOffsetsResponse>
+internal sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler<ListOffsetsRequest, ListOffsetsResponse>
 {
     /// <summary>Tools that compare replicas send this id. Followers respond to it too.</summary>
     private const int DebuggingReplicaId = -2;

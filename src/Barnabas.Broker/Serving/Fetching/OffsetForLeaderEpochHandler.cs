@@ -1,17 +1,15 @@
-using System.ComponentModel;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.Broker.Offsets;
+namespace Barnabas.Broker.Fetching;
 
 /// <summary>
 /// OffsetForLeaderEpoch (KIP-101, KIP-320): returns where a leader epoch ends in the leader's log. v2 also checks the client's current leader epoch.
 /// Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OffsetForLeaderEpochHandler(PartitionTable partitions) : ApiHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>
+internal sealed class OffsetForLeaderEpochHandler(PartitionTable partitions) : ApiHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>
 {
     /// <summary>Needs CLUSTER_ACTION, or DESCRIBE on each topic, which is checked with the topic.</summary>
     private protected override OffsetForLeaderEpochResponse? Authorize(RequestContext context, OffsetForLeaderEpochRequest request) => null;

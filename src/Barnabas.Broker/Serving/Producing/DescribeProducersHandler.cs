@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
@@ -9,8 +8,7 @@ using Barnabas.Storage.Producers;
 namespace Barnabas.Broker.Producing;
 
 /// <summary>DescribeProducers (KIP-664): lists the idempotent producers that are active on a partition. Thread-safe.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DescribeProducersHandler(PartitionTable partitions) : ApiHandler<DescribeProducersRequest, DescribeProducersResponse>
+internal sealed class DescribeProducersHandler(PartitionTable partitions) : ApiHandler<DescribeProducersRequest, DescribeProducersResponse>
 {
     /// <summary>Needs READ on each topic, which is checked with the topic.</summary>
     private protected override DescribeProducersResponse? Authorize(RequestContext context, DescribeProducersRequest request) => null;

@@ -1,5 +1,5 @@
-using System.ComponentModel;
 using Barnabas.Broker.Requests;
+using Barnabas.Broker.Transactions;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -10,8 +10,7 @@ namespace Barnabas.Broker.Producing;
 /// InitProducerId: v3 can include an earlier id and epoch (KIP-360), v4 adds the error PRODUCER_FENCED; v6 is for two-phase commit (KIP-939) and not stable in
 /// Kafka. The id of a transactional producer comes from its coordinator. Thread-safe.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class InitProducerIdHandler : ApiHandler<InitProducerIdRequest, InitProducerIdResponse>
+internal sealed class InitProducerIdHandler : ApiHandler<InitProducerIdRequest, InitProducerIdResponse>
 {
     private const short HighestStableVersion = 5;
     private const short FirstVersionWithFenced = 4;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Barnabas.Broker.Listeners;
@@ -10,7 +9,7 @@ using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Producing;
 
@@ -19,8 +18,7 @@ namespace Barnabas.Broker.Producing;
 /// names the current leader; v13 identifies topics by id. Thread-safe. A batch is appended while the connection's next request is received, straight from the
 /// receive buffer, where its offsets and epochs are filled in. Records in a <see cref="CopyEnvelope"/> are a copy request, and keep their offsets.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
+internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
 {
     private const short FirstVersionWithTopicIds = 13;
     private const long UnknownOffset = -1;

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
 using Barnabas.Storage.Logs;
+using Barnabas.Storage.Records;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Producing;

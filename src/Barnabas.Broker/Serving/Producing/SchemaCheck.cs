@@ -4,7 +4,6 @@ using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Walking;
 using Barnabas.Schemas.Registry;
 using Barnabas.Schemas.Wire;
-using Barnabas.Storage;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Records;
 

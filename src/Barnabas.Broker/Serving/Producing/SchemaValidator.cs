@@ -3,7 +3,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Broker.Schemas;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Registry;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Producing;
 

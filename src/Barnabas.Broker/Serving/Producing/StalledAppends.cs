@@ -3,8 +3,8 @@ using Barnabas.Broker.Requests;
 using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
-using Barnabas.Storage;
 using Barnabas.Storage.Disk.Watching;
+using Barnabas.Storage.Records;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Producing;

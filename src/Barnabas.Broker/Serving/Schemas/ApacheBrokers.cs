@@ -1,6 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Schemas;
 

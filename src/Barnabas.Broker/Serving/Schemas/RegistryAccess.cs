@@ -1,5 +1,4 @@
 using System.Net;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Requests;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Apis;

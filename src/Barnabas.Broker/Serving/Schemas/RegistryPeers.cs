@@ -5,7 +5,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Schemas;

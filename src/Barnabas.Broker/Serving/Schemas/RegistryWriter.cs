@@ -4,7 +4,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Registry;
 using Barnabas.Schemas.Rest;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Schemas;
 

@@ -9,7 +9,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Rest;
-using Barnabas.Storage;
+using Barnabas.Storage.Context;
 
 namespace Barnabas.Broker.Schemas;
 

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Metadata;
@@ -7,7 +6,7 @@ using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Configuration;
 
 namespace Barnabas.Broker.Schemas;
 

@@ -1,5 +1,5 @@
 using Barnabas.Broker.Background;
-using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Coordination.Sharing;

@@ -3,7 +3,7 @@ using Barnabas.Broker.History;
 using Barnabas.Broker.Metrics;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Protocol.Diagnostics;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Sharing;

@@ -1,8 +1,7 @@
-using Barnabas.Broker.Fetching;
 using Barnabas.Broker.Partitions;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Sharing;
 

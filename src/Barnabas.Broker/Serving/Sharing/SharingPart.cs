@@ -3,6 +3,7 @@ using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState;
 using Barnabas.Broker.Sharing.DeadLetters;

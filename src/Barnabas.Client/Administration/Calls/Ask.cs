@@ -1,5 +1,6 @@
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;

@@ -1,4 +1,4 @@
-using Barnabas.Client.Clusters;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Client.Consuming.Fetching;

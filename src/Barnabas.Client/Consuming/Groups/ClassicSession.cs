@@ -1,5 +1,5 @@
-using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;

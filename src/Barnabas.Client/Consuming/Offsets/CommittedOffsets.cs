@@ -2,6 +2,7 @@ using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming.Groups;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Telemetry;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

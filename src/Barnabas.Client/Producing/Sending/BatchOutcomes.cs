@@ -1,6 +1,6 @@
-using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Accumulating;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Producing.Sending;

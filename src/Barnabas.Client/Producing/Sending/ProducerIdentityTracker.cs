@@ -1,5 +1,5 @@
-using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
+using Barnabas.Network.Brokers;
 
 namespace Barnabas.Client.Producing.Sending;
 

@@ -1,6 +1,7 @@
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Sending;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;

@@ -1,6 +1,6 @@
-using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Sharing.Sessions;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Threading;

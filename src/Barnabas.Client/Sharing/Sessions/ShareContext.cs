@@ -1,4 +1,4 @@
-using Barnabas.Client.Clusters;
+using Barnabas.Network.Brokers;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Sharing.Sessions;

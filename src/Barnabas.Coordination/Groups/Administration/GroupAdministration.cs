@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Groups.Classic;
 using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.Groups.Shares;
@@ -10,8 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Coordination.Groups.Administration;
 
 /// <summary>Lists, describes and deletes the groups of a shard. Stateless; owned by the shard's loop.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GroupAdministration(GroupTable groups, GroupOffsets offsets, ClassicMembership classic, ILogger logger)
+internal sealed class GroupAdministration(GroupTable groups, GroupOffsets offsets, ClassicMembership classic, ILogger logger)
 {
     internal ShareOffsets? Shares { get; init; }
 

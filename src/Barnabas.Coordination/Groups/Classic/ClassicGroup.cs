@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.GroupRecords;
@@ -11,8 +10,7 @@ namespace Barnabas.Coordination.Groups.Classic;
 /// assignments; whatever happens between two generations exists only here. Owned by the shard's loop; <see cref="ClassicMembership"/> moves it from
 /// state to state.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClassicGroup : Group
+internal sealed class ClassicGroup : Group
 {
     // Most groups only hold offsets. They share these tables, to which nothing is ever added.
     private static readonly ClassicMembers NoMembers = new();

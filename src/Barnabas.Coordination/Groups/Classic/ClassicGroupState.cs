@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups.Classic;
 
 /// <summary>The states of a classic group, named as in <c>ListGroups</c> and <c>DescribeGroups</c>.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum ClassicGroupState
+internal enum ClassicGroupState
 {
     /// <summary>The group has no members but may have offsets.</summary>
     Empty,

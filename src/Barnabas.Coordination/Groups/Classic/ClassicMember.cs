@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Coordination.Groups.Classic;
 
 /// <summary>A member of a classic group, from joining until it leaves, fails or is replaced. Owned by its group.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClassicMember
+internal sealed class ClassicMember
 {
     public required string Id { get; init; }
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.GroupRecords;
@@ -10,8 +9,7 @@ namespace Barnabas.Coordination.Groups.Classic;
 /// The classic protocol for the groups of a shard: JoinGroup, SyncGroup, Heartbeat, LeaveGroup and their timers. It ignores groups of other
 /// protocols, except that an empty one is replaced when a member joins. Owned by the shard's loop.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ClassicMembership
+internal sealed class ClassicMembership
 {
     private const short FirstDescribeVersionWithNotFound = 6;
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups.Classic;
 
 /// <summary>An assignment strategy that a member supports, with its metadata for the leader. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ClassicProtocol(string Name, ReadOnlyMemory<byte> Metadata)
+internal readonly record struct ClassicProtocol(string Name, ReadOnlyMemory<byte> Metadata)
 {
     public bool Equals(ClassicProtocol other) => Name == other.Name && Metadata.Span.SequenceEqual(other.Metadata.Span);
 

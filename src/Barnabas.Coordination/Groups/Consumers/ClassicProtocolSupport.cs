@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Barnabas.Coordination.Groups.Classic;
 
 namespace Barnabas.Coordination.Groups.Consumers;
@@ -7,8 +6,7 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// <summary>What a member that speaks the classic protocol within a consumer group sent when it joined. Immutable; equal by value.</summary>
 /// <param name="SessionTimeoutMs">The member's own <c>session.timeout.ms</c>.</param>
 /// <param name="Protocols">Its assignors in order of preference, each with its subscription (<c>ConsumerProtocolSubscription</c>).</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClassicProtocolSupport(int SessionTimeoutMs, ImmutableArray<ClassicProtocol> Protocols)
+internal sealed record ClassicProtocolSupport(int SessionTimeoutMs, ImmutableArray<ClassicProtocol> Protocols)
 {
     public bool Equals(ClassicProtocolSupport? other) =>
         other is not null && other.SessionTimeoutMs == SessionTimeoutMs && other.Protocols.AsSpan().SequenceEqual(Protocols.AsSpan());

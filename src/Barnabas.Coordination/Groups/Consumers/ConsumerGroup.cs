@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Barnabas.Coordination.Assignors;
 using Barnabas.Coordination.Runtime;
@@ -11,8 +10,7 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// records and changes only by replaying them. Two things are not recorded: when the topics were last checked, and which members must rejoin. Owned
 /// by the shard's loop.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConsumerGroup(string id) : Group(id)
+internal sealed class ConsumerGroup(string id) : Group(id)
 {
     /// <summary>The epoch of a new group. It cannot be 0, which is the epoch of a member that is joining.</summary>
     private const int FirstEpoch = 1;

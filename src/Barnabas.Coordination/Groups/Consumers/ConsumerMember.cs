@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Barnabas.Coordination.Groups.Consumers;
 
@@ -7,8 +6,7 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// A member of a consumer group: its subscription, its partitions, and its progress towards the target assignment. Immutable: each change creates a
 /// new one from its records.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumerMember(string Id)
+internal sealed record ConsumerMember(string Id)
 {
     /// <summary>The epoch of a static member that has left temporarily.</summary>
     public const int LeftForNowEpoch = -2;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Assignors;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups.Classic;
@@ -15,8 +14,7 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// The consumer protocol (KIP-848) for the groups of a shard: heartbeats, with which members join, subscribe, report, learn their partitions and
 /// leave, and their timers. Owned by the shard's loop.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ConsumerMembership
+internal sealed class ConsumerMembership
 {
     private readonly GroupTable _groups;
     private readonly IGroupConfiguration _configuration;

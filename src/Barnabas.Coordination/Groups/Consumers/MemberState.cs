@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Coordination.Groups.Consumers;
 
 /// <summary>A member's progress towards its target assignment, with the values used in its record.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum MemberState : sbyte
+internal enum MemberState : sbyte
 {
     /// <summary>The member has the whole target assignment of its epoch.</summary>
     Stable = 0,

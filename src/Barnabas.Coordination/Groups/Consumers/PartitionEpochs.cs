@@ -1,12 +1,10 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Barnabas.Coordination.Groups.Consumers;
 
 /// <summary>A member's partitions, each with the member epoch in which it was assigned. Immutable; equal by value.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PartitionEpochs : IEquatable<PartitionEpochs>
+internal sealed class PartitionEpochs : IEquatable<PartitionEpochs>
 {
     private readonly Dictionary<Guid, SortedList<int, int>> _topics;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Barnabas.Coordination.Groups.Consumers;
 
@@ -7,8 +6,7 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// <param name="Topics">The names in ordinal order.</param>
 /// <param name="Version">The metadata offset as of which the topics were looked up.</param>
 /// <param name="TimestampMs">When they were looked up, in milliseconds since the epoch.</param>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResolvedRegularExpression(ImmutableArray<string> Topics, long Version, long TimestampMs)
+internal sealed record ResolvedRegularExpression(ImmutableArray<string> Topics, long Version, long TimestampMs)
 {
     public static ResolvedRegularExpression None { get; } = new([], 0, 0);
 }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Protocol.GroupRecords;
 
 namespace Barnabas.Coordination.Groups.Offsets;
@@ -6,8 +5,7 @@ namespace Barnabas.Coordination.Groups.Offsets;
 /// <summary>
 /// An offset that a group has committed. Immutable. A plain struct with -1 for "none", because a shard holds hundreds of thousands of them.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct CommittedOffset
+internal readonly record struct CommittedOffset
 {
     public const long NeverExpires = -1;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
@@ -14,8 +13,7 @@ namespace Barnabas.Coordination.Groups.Offsets;
 /// The committed offsets of a shard's groups: stores, returns and removes them, and expires those that are no longer needed. A group exists as soon
 /// as it has an offset; if it has no members, replay creates it. Owned by the shard's loop.
 /// </summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GroupOffsets
+internal sealed class GroupOffsets
 {
     private const short FirstCommitVersionWithTopicIds = 10;
 

@@ -1,7 +1,4 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Control.Configs;
 
 /// <summary>One key of an incremental change.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ConfigChange(string Name, ConfigOperation Operation, string? Value);
+internal readonly record struct ConfigChange(string Name, ConfigOperation Operation, string? Value);

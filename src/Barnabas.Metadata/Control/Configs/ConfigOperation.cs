@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Metadata.Control.Configs;
 
 /// <summary>What IncrementalAlterConfigs does to a key (KIP-339), numbered as on the wire.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public enum ConfigOperation : sbyte
+internal enum ConfigOperation : sbyte
 {
     Set = 0,
     Delete = 1,

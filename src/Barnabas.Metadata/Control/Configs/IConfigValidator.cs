@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Metadata.Control.Configs;
 
 /// <summary>The controller's view of the configuration table, which lives in another assembly. Implementations are pure.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public interface IConfigValidator
+internal interface IConfigValidator
 {
     /// <summary>Checks all the values that the resource would have after a change. Returns <see cref="ApiError.None"/> if they are valid.</summary>
     ApiError Validate(ConfigResource resource, IReadOnlyDictionary<string, string> values, IReadOnlyDictionary<string, string> before);

@@ -8,7 +8,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Apis;
 
 /// <summary>Every API that the schemas define, by key. Immutable.</summary>
-public static class ApiTable
+internal static class ApiTable
 {
     private static readonly ApiFacts?[] ByKey =
     [

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupCurrentMemberAssignmentKey (type 8), versions 0 to 8.</summary>
-public sealed class ConsumerGroupCurrentMemberAssignmentKey : IMessageType<ConsumerGroupCurrentMemberAssignmentKey>
+internal sealed class ConsumerGroupCurrentMemberAssignmentKey : IMessageType<ConsumerGroupCurrentMemberAssignmentKey>
 {
     public static short RecordType => 8;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupCurrentMemberAssignmentValue (type 8), version 0.</summary>
-public sealed class ConsumerGroupCurrentMemberAssignmentValue : IMessageType<ConsumerGroupCurrentMemberAssignmentValue>
+internal sealed class ConsumerGroupCurrentMemberAssignmentValue : IMessageType<ConsumerGroupCurrentMemberAssignmentValue>
 {
     public static short RecordType => 8;
 

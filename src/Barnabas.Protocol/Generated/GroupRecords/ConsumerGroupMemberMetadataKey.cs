@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupMemberMetadataKey (type 5), versions 0 to 5.</summary>
-public sealed class ConsumerGroupMemberMetadataKey : IMessageType<ConsumerGroupMemberMetadataKey>
+internal sealed class ConsumerGroupMemberMetadataKey : IMessageType<ConsumerGroupMemberMetadataKey>
 {
     public static short RecordType => 5;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupMemberMetadataValue (type 5), version 0.</summary>
-public sealed class ConsumerGroupMemberMetadataValue : IMessageType<ConsumerGroupMemberMetadataValue>
+internal sealed class ConsumerGroupMemberMetadataValue : IMessageType<ConsumerGroupMemberMetadataValue>
 {
     public static short RecordType => 5;
 

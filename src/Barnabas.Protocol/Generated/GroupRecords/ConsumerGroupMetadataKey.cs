@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupMetadataKey (type 3), versions 0 to 3.</summary>
-public sealed class ConsumerGroupMetadataKey : IMessageType<ConsumerGroupMetadataKey>
+internal sealed class ConsumerGroupMetadataKey : IMessageType<ConsumerGroupMetadataKey>
 {
     public static short RecordType => 3;
 

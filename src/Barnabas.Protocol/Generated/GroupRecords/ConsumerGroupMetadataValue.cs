@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupMetadataValue (type 3), version 0.</summary>
-public sealed class ConsumerGroupMetadataValue : IMessageType<ConsumerGroupMetadataValue>
+internal sealed class ConsumerGroupMetadataValue : IMessageType<ConsumerGroupMetadataValue>
 {
     public static short RecordType => 3;
 

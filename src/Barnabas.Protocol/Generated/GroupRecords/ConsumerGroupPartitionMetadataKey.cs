@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupPartitionMetadataKey (type 4), versions 0 to 4.</summary>
-public sealed class ConsumerGroupPartitionMetadataKey : IMessageType<ConsumerGroupPartitionMetadataKey>
+internal sealed class ConsumerGroupPartitionMetadataKey : IMessageType<ConsumerGroupPartitionMetadataKey>
 {
     public static short RecordType => 4;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupPartitionMetadataValue (type 4), version 0.</summary>
-public sealed class ConsumerGroupPartitionMetadataValue : IMessageType<ConsumerGroupPartitionMetadataValue>
+internal sealed class ConsumerGroupPartitionMetadataValue : IMessageType<ConsumerGroupPartitionMetadataValue>
 {
     public static short RecordType => 4;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupRegularExpressionKey (type 16), version 0.</summary>
-public sealed class ConsumerGroupRegularExpressionKey : IMessageType<ConsumerGroupRegularExpressionKey>
+internal sealed class ConsumerGroupRegularExpressionKey : IMessageType<ConsumerGroupRegularExpressionKey>
 {
     public static short RecordType => 16;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupRegularExpressionValue (type 16), version 0.</summary>
-public sealed class ConsumerGroupRegularExpressionValue : IMessageType<ConsumerGroupRegularExpressionValue>
+internal sealed class ConsumerGroupRegularExpressionValue : IMessageType<ConsumerGroupRegularExpressionValue>
 {
     public static short RecordType => 16;
 

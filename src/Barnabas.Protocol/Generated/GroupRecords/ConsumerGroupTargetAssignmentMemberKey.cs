@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupTargetAssignmentMemberKey (type 7), versions 0 to 7.</summary>
-public sealed class ConsumerGroupTargetAssignmentMemberKey : IMessageType<ConsumerGroupTargetAssignmentMemberKey>
+internal sealed class ConsumerGroupTargetAssignmentMemberKey : IMessageType<ConsumerGroupTargetAssignmentMemberKey>
 {
     public static short RecordType => 7;
 

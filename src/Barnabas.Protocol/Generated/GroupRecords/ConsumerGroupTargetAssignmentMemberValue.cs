@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupTargetAssignmentMemberValue (type 7), version 0.</summary>
-public sealed class ConsumerGroupTargetAssignmentMemberValue : IMessageType<ConsumerGroupTargetAssignmentMemberValue>
+internal sealed class ConsumerGroupTargetAssignmentMemberValue : IMessageType<ConsumerGroupTargetAssignmentMemberValue>
 {
     public static short RecordType => 7;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupTargetAssignmentMetadataKey (type 6), versions 0 to 6.</summary>
-public sealed class ConsumerGroupTargetAssignmentMetadataKey : IMessageType<ConsumerGroupTargetAssignmentMetadataKey>
+internal sealed class ConsumerGroupTargetAssignmentMetadataKey : IMessageType<ConsumerGroupTargetAssignmentMetadataKey>
 {
     public static short RecordType => 6;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ConsumerGroupTargetAssignmentMetadataValue (type 6), version 0.</summary>
-public sealed class ConsumerGroupTargetAssignmentMetadataValue : IMessageType<ConsumerGroupTargetAssignmentMetadataValue>
+internal sealed class ConsumerGroupTargetAssignmentMetadataValue : IMessageType<ConsumerGroupTargetAssignmentMetadataValue>
 {
     public static short RecordType => 6;
 

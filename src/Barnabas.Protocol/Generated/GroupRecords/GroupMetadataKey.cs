@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>GroupMetadataKey (type 2), versions 0 to 2.</summary>
-public sealed class GroupMetadataKey : IMessageType<GroupMetadataKey>
+internal sealed class GroupMetadataKey : IMessageType<GroupMetadataKey>
 {
     public static short RecordType => 2;
 

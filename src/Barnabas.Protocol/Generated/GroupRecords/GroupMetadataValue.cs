@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>GroupMetadataValue (type 2), versions 0 to 4.</summary>
-public sealed class GroupMetadataValue : IMessageType<GroupMetadataValue>
+internal sealed class GroupMetadataValue : IMessageType<GroupMetadataValue>
 {
     public static short RecordType => 2;
 

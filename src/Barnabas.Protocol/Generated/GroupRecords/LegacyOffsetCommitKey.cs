@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>LegacyOffsetCommitKey (type 0), version 0.</summary>
-public sealed class LegacyOffsetCommitKey : IMessageType<LegacyOffsetCommitKey>
+internal sealed class LegacyOffsetCommitKey : IMessageType<LegacyOffsetCommitKey>
 {
     public static short RecordType => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>LegacyOffsetCommitValue (type 0), version 0.</summary>
-public sealed class LegacyOffsetCommitValue : IMessageType<LegacyOffsetCommitValue>
+internal sealed class LegacyOffsetCommitValue : IMessageType<LegacyOffsetCommitValue>
 {
     public static short RecordType => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>OffsetCommitKey (type 1), versions 0 to 1.</summary>
-public sealed class OffsetCommitKey : IMessageType<OffsetCommitKey>
+internal sealed class OffsetCommitKey : IMessageType<OffsetCommitKey>
 {
     public static short RecordType => 1;
 

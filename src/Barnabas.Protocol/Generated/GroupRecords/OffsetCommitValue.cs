@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>OffsetCommitValue (type 1), versions 0 to 4.</summary>
-public sealed class OffsetCommitValue : IMessageType<OffsetCommitValue>
+internal sealed class OffsetCommitValue : IMessageType<OffsetCommitValue>
 {
     public static short RecordType => 1;
 

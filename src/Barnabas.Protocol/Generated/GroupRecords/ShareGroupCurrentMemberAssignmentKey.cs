@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupCurrentMemberAssignmentKey (type 14), version 0.</summary>
-public sealed class ShareGroupCurrentMemberAssignmentKey : IMessageType<ShareGroupCurrentMemberAssignmentKey>
+internal sealed class ShareGroupCurrentMemberAssignmentKey : IMessageType<ShareGroupCurrentMemberAssignmentKey>
 {
     public static short RecordType => 14;
 

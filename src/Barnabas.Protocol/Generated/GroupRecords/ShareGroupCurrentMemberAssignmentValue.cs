@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupCurrentMemberAssignmentValue (type 14), version 0.</summary>
-public sealed class ShareGroupCurrentMemberAssignmentValue : IMessageType<ShareGroupCurrentMemberAssignmentValue>
+internal sealed class ShareGroupCurrentMemberAssignmentValue : IMessageType<ShareGroupCurrentMemberAssignmentValue>
 {
     public static short RecordType => 14;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupMemberMetadataKey (type 10), versions 0 to 10.</summary>
-public sealed class ShareGroupMemberMetadataKey : IMessageType<ShareGroupMemberMetadataKey>
+internal sealed class ShareGroupMemberMetadataKey : IMessageType<ShareGroupMemberMetadataKey>
 {
     public static short RecordType => 10;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupMemberMetadataValue (type 10), version 0.</summary>
-public sealed class ShareGroupMemberMetadataValue : IMessageType<ShareGroupMemberMetadataValue>
+internal sealed class ShareGroupMemberMetadataValue : IMessageType<ShareGroupMemberMetadataValue>
 {
     public static short RecordType => 10;
 

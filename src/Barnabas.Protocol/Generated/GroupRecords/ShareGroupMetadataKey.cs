@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupMetadataKey (type 11), versions 0 to 11.</summary>
-public sealed class ShareGroupMetadataKey : IMessageType<ShareGroupMetadataKey>
+internal sealed class ShareGroupMetadataKey : IMessageType<ShareGroupMetadataKey>
 {
     public static short RecordType => 11;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupMetadataValue (type 11), version 0.</summary>
-public sealed class ShareGroupMetadataValue : IMessageType<ShareGroupMetadataValue>
+internal sealed class ShareGroupMetadataValue : IMessageType<ShareGroupMetadataValue>
 {
     public static short RecordType => 11;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupPartitionMetadataKey, version 9.</summary>
-public sealed class ShareGroupPartitionMetadataKey : IMessageType<ShareGroupPartitionMetadataKey>
+internal sealed class ShareGroupPartitionMetadataKey : IMessageType<ShareGroupPartitionMetadataKey>
 {
     public static short LowestVersion => 9;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupPartitionMetadataValue, version 0.</summary>
-public sealed class ShareGroupPartitionMetadataValue : IMessageType<ShareGroupPartitionMetadataValue>
+internal sealed class ShareGroupPartitionMetadataValue : IMessageType<ShareGroupPartitionMetadataValue>
 {
     public static short LowestVersion => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupStatePartitionMetadataKey (type 15), version 0.</summary>
-public sealed class ShareGroupStatePartitionMetadataKey : IMessageType<ShareGroupStatePartitionMetadataKey>
+internal sealed class ShareGroupStatePartitionMetadataKey : IMessageType<ShareGroupStatePartitionMetadataKey>
 {
     public static short RecordType => 15;
 

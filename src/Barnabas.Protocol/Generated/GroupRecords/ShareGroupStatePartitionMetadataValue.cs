@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupStatePartitionMetadataValue (type 15), version 0.</summary>
-public sealed class ShareGroupStatePartitionMetadataValue : IMessageType<ShareGroupStatePartitionMetadataValue>
+internal sealed class ShareGroupStatePartitionMetadataValue : IMessageType<ShareGroupStatePartitionMetadataValue>
 {
     public static short RecordType => 15;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupTargetAssignmentMemberKey (type 13), version 0.</summary>
-public sealed class ShareGroupTargetAssignmentMemberKey : IMessageType<ShareGroupTargetAssignmentMemberKey>
+internal sealed class ShareGroupTargetAssignmentMemberKey : IMessageType<ShareGroupTargetAssignmentMemberKey>
 {
     public static short RecordType => 13;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupTargetAssignmentMemberValue (type 13), version 0.</summary>
-public sealed class ShareGroupTargetAssignmentMemberValue : IMessageType<ShareGroupTargetAssignmentMemberValue>
+internal sealed class ShareGroupTargetAssignmentMemberValue : IMessageType<ShareGroupTargetAssignmentMemberValue>
 {
     public static short RecordType => 13;
 

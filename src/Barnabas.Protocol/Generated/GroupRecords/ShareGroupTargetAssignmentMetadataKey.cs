@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupTargetAssignmentMetadataKey (type 12), version 0.</summary>
-public sealed class ShareGroupTargetAssignmentMetadataKey : IMessageType<ShareGroupTargetAssignmentMetadataKey>
+internal sealed class ShareGroupTargetAssignmentMetadataKey : IMessageType<ShareGroupTargetAssignmentMetadataKey>
 {
     public static short RecordType => 12;
 

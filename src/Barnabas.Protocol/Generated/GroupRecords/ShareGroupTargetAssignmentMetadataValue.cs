@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>ShareGroupTargetAssignmentMetadataValue (type 12), version 0.</summary>
-public sealed class ShareGroupTargetAssignmentMetadataValue : IMessageType<ShareGroupTargetAssignmentMetadataValue>
+internal sealed class ShareGroupTargetAssignmentMetadataValue : IMessageType<ShareGroupTargetAssignmentMetadataValue>
 {
     public static short RecordType => 12;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupCurrentMemberAssignmentKey (type 22), version 0.</summary>
-public sealed class StreamsGroupCurrentMemberAssignmentKey : IMessageType<StreamsGroupCurrentMemberAssignmentKey>
+internal sealed class StreamsGroupCurrentMemberAssignmentKey : IMessageType<StreamsGroupCurrentMemberAssignmentKey>
 {
     public static short RecordType => 22;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupCurrentMemberAssignmentValue (type 22), version 0.</summary>
-public sealed class StreamsGroupCurrentMemberAssignmentValue : IMessageType<StreamsGroupCurrentMemberAssignmentValue>
+internal sealed class StreamsGroupCurrentMemberAssignmentValue : IMessageType<StreamsGroupCurrentMemberAssignmentValue>
 {
     public static short RecordType => 22;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupMemberMetadataKey (type 19), version 0.</summary>
-public sealed class StreamsGroupMemberMetadataKey : IMessageType<StreamsGroupMemberMetadataKey>
+internal sealed class StreamsGroupMemberMetadataKey : IMessageType<StreamsGroupMemberMetadataKey>
 {
     public static short RecordType => 19;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupMemberMetadataValue (type 19), version 0.</summary>
-public sealed class StreamsGroupMemberMetadataValue : IMessageType<StreamsGroupMemberMetadataValue>
+internal sealed class StreamsGroupMemberMetadataValue : IMessageType<StreamsGroupMemberMetadataValue>
 {
     public static short RecordType => 19;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupMetadataKey (type 17), version 0.</summary>
-public sealed class StreamsGroupMetadataKey : IMessageType<StreamsGroupMetadataKey>
+internal sealed class StreamsGroupMetadataKey : IMessageType<StreamsGroupMetadataKey>
 {
     public static short RecordType => 17;
 

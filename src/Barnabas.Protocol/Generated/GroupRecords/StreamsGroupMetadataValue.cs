@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupMetadataValue (type 17), version 0.</summary>
-public sealed class StreamsGroupMetadataValue : IMessageType<StreamsGroupMetadataValue>
+internal sealed class StreamsGroupMetadataValue : IMessageType<StreamsGroupMetadataValue>
 {
     public static short RecordType => 17;
 

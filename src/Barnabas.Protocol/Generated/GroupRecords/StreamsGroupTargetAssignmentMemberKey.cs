@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupTargetAssignmentMemberKey (type 21), version 0.</summary>
-public sealed class StreamsGroupTargetAssignmentMemberKey : IMessageType<StreamsGroupTargetAssignmentMemberKey>
+internal sealed class StreamsGroupTargetAssignmentMemberKey : IMessageType<StreamsGroupTargetAssignmentMemberKey>
 {
     public static short RecordType => 21;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupTargetAssignmentMemberValue (type 21), version 0.</summary>
-public sealed class StreamsGroupTargetAssignmentMemberValue : IMessageType<StreamsGroupTargetAssignmentMemberValue>
+internal sealed class StreamsGroupTargetAssignmentMemberValue : IMessageType<StreamsGroupTargetAssignmentMemberValue>
 {
     public static short RecordType => 21;
 

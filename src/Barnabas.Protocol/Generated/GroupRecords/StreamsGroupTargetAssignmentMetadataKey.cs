@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupTargetAssignmentMetadataKey (type 20), version 0.</summary>
-public sealed class StreamsGroupTargetAssignmentMetadataKey : IMessageType<StreamsGroupTargetAssignmentMetadataKey>
+internal sealed class StreamsGroupTargetAssignmentMetadataKey : IMessageType<StreamsGroupTargetAssignmentMetadataKey>
 {
     public static short RecordType => 20;
 

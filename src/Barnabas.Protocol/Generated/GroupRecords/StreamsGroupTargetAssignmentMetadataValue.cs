@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupTargetAssignmentMetadataValue (type 20), version 0.</summary>
-public sealed class StreamsGroupTargetAssignmentMetadataValue : IMessageType<StreamsGroupTargetAssignmentMetadataValue>
+internal sealed class StreamsGroupTargetAssignmentMetadataValue : IMessageType<StreamsGroupTargetAssignmentMetadataValue>
 {
     public static short RecordType => 20;
 

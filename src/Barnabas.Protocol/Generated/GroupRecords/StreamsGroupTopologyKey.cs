@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupTopologyKey (type 23), version 0.</summary>
-public sealed class StreamsGroupTopologyKey : IMessageType<StreamsGroupTopologyKey>
+internal sealed class StreamsGroupTopologyKey : IMessageType<StreamsGroupTopologyKey>
 {
     public static short RecordType => 23;
 

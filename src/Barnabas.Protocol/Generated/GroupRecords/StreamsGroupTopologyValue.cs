@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.GroupRecords;
 
 /// <summary>StreamsGroupTopologyValue (type 23), version 0.</summary>
-public sealed class StreamsGroupTopologyValue : IMessageType<StreamsGroupTopologyValue>
+internal sealed class StreamsGroupTopologyValue : IMessageType<StreamsGroupTopologyValue>
 {
     public static short RecordType => 23;
 

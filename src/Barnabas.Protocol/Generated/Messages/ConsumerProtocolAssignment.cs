@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>ConsumerProtocolAssignment, versions 0 to 3.</summary>
-public sealed class ConsumerProtocolAssignment : IMessageType<ConsumerProtocolAssignment>
+internal sealed class ConsumerProtocolAssignment : IMessageType<ConsumerProtocolAssignment>
 {
     public static short LowestVersion => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>ConsumerProtocolSubscription, versions 0 to 3.</summary>
-public sealed class ConsumerProtocolSubscription : IMessageType<ConsumerProtocolSubscription>
+internal sealed class ConsumerProtocolSubscription : IMessageType<ConsumerProtocolSubscription>
 {
     public static short LowestVersion => 0;
 

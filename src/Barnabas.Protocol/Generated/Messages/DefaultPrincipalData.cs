@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>DefaultPrincipalData, version 0.</summary>
-public sealed class DefaultPrincipalData : IMessageType<DefaultPrincipalData>
+internal sealed class DefaultPrincipalData : IMessageType<DefaultPrincipalData>
 {
     public static short LowestVersion => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>RequestHeader, versions 0 to 2.</summary>
-public sealed class RequestHeader : IMessageType<RequestHeader>
+internal sealed class RequestHeader : IMessageType<RequestHeader>
 {
     public static short LowestVersion => 0;
 

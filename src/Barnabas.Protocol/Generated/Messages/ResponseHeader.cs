@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.Messages;
 
 /// <summary>ResponseHeader, versions 0 to 1.</summary>
-public sealed class ResponseHeader : IMessageType<ResponseHeader>
+internal sealed class ResponseHeader : IMessageType<ResponseHeader>
 {
     public static short LowestVersion => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>AbortTransactionRecord (type 25), version 0.</summary>
-public sealed class AbortTransactionRecord : IMetadataRecord, IMessageType<AbortTransactionRecord>
+internal sealed class AbortTransactionRecord : IMetadataRecord, IMessageType<AbortTransactionRecord>
 {
     public static short RecordType => 25;
 

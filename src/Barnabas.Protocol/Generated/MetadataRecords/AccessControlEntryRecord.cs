@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>AccessControlEntryRecord (type 18), version 0.</summary>
-public sealed class AccessControlEntryRecord : IMetadataRecord, IMessageType<AccessControlEntryRecord>
+internal sealed class AccessControlEntryRecord : IMetadataRecord, IMessageType<AccessControlEntryRecord>
 {
     public static short RecordType => 18;
 

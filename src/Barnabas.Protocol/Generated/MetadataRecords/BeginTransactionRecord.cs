@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>BeginTransactionRecord (type 23), version 0.</summary>
-public sealed class BeginTransactionRecord : IMetadataRecord, IMessageType<BeginTransactionRecord>
+internal sealed class BeginTransactionRecord : IMetadataRecord, IMessageType<BeginTransactionRecord>
 {
     public static short RecordType => 23;
 

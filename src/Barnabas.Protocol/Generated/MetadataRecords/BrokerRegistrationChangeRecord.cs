@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>BrokerRegistrationChangeRecord (type 17), versions 0 to 3.</summary>
-public sealed class BrokerRegistrationChangeRecord : IMetadataRecord, IMessageType<BrokerRegistrationChangeRecord>
+internal sealed class BrokerRegistrationChangeRecord : IMetadataRecord, IMessageType<BrokerRegistrationChangeRecord>
 {
     public static short RecordType => 17;
 

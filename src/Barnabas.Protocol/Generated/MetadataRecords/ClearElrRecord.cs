@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>ClearElrRecord (type 28), version 0.</summary>
-public sealed class ClearElrRecord : IMetadataRecord, IMessageType<ClearElrRecord>
+internal sealed class ClearElrRecord : IMetadataRecord, IMessageType<ClearElrRecord>
 {
     public static short RecordType => 28;
 

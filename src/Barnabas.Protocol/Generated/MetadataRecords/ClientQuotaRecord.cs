@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>ClientQuotaRecord (type 14), version 0.</summary>
-public sealed class ClientQuotaRecord : IMetadataRecord, IMessageType<ClientQuotaRecord>
+internal sealed class ClientQuotaRecord : IMetadataRecord, IMessageType<ClientQuotaRecord>
 {
     public static short RecordType => 14;
 

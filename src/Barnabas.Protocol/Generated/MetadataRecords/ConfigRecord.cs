@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>ConfigRecord (type 4), version 0.</summary>
-public sealed class ConfigRecord : IMetadataRecord, IMessageType<ConfigRecord>
+internal sealed class ConfigRecord : IMetadataRecord, IMessageType<ConfigRecord>
 {
     public static short RecordType => 4;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>DelegationTokenRecord (type 10), version 0.</summary>
-public sealed class DelegationTokenRecord : IMetadataRecord, IMessageType<DelegationTokenRecord>
+internal sealed class DelegationTokenRecord : IMetadataRecord, IMessageType<DelegationTokenRecord>
 {
     public static short RecordType => 10;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>EndTransactionRecord (type 24), version 0.</summary>
-public sealed class EndTransactionRecord : IMetadataRecord, IMessageType<EndTransactionRecord>
+internal sealed class EndTransactionRecord : IMetadataRecord, IMessageType<EndTransactionRecord>
 {
     public static short RecordType => 24;
 

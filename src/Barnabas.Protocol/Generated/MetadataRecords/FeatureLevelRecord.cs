@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>FeatureLevelRecord (type 12), version 0.</summary>
-public sealed class FeatureLevelRecord : IMetadataRecord, IMessageType<FeatureLevelRecord>
+internal sealed class FeatureLevelRecord : IMetadataRecord, IMessageType<FeatureLevelRecord>
 {
     public static short RecordType => 12;
 

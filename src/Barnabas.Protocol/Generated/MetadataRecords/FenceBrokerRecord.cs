@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>FenceBrokerRecord (type 7), version 0.</summary>
-public sealed class FenceBrokerRecord : IMetadataRecord, IMessageType<FenceBrokerRecord>
+internal sealed class FenceBrokerRecord : IMetadataRecord, IMessageType<FenceBrokerRecord>
 {
     public static short RecordType => 7;
 

@@ -5,7 +5,7 @@
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>Makes metadata records by type.</summary>
-public static class MetadataRecordTable
+internal static class MetadataRecordTable
 {
     /// <summary>A new record; null where there is no such type.</summary>
     public static IMetadataRecord? Create(MetadataRecordType type) => type switch

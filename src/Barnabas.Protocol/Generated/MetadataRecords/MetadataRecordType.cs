@@ -5,7 +5,7 @@
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>The records of the metadata log, by the number that a record's frame carries.</summary>
-public enum MetadataRecordType : short
+internal enum MetadataRecordType : short
 {
     RegisterBrokerRecord = 0,
     UnregisterBrokerRecord = 1,

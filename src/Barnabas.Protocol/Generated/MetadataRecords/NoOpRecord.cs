@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>NoOpRecord (type 20), version 0.</summary>
-public sealed class NoOpRecord : IMetadataRecord, IMessageType<NoOpRecord>
+internal sealed class NoOpRecord : IMetadataRecord, IMessageType<NoOpRecord>
 {
     public static short RecordType => 20;
 

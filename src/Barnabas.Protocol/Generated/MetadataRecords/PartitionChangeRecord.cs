@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>PartitionChangeRecord (type 5), versions 0 to 2.</summary>
-public sealed class PartitionChangeRecord : IMetadataRecord, IMessageType<PartitionChangeRecord>
+internal sealed class PartitionChangeRecord : IMetadataRecord, IMessageType<PartitionChangeRecord>
 {
     public static short RecordType => 5;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>PartitionRecord (type 3), versions 0 to 2.</summary>
-public sealed class PartitionRecord : IMetadataRecord, IMessageType<PartitionRecord>
+internal sealed class PartitionRecord : IMetadataRecord, IMessageType<PartitionRecord>
 {
     public static short RecordType => 3;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>ProducerIdsRecord (type 15), version 0.</summary>
-public sealed class ProducerIdsRecord : IMetadataRecord, IMessageType<ProducerIdsRecord>
+internal sealed class ProducerIdsRecord : IMetadataRecord, IMessageType<ProducerIdsRecord>
 {
     public static short RecordType => 15;
 

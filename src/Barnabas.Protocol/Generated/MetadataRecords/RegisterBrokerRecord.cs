@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>RegisterBrokerRecord (type 0), versions 0 to 4.</summary>
-public sealed class RegisterBrokerRecord : IMetadataRecord, IMessageType<RegisterBrokerRecord>
+internal sealed class RegisterBrokerRecord : IMetadataRecord, IMessageType<RegisterBrokerRecord>
 {
     public static short RecordType => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>RegisterControllerRecord (type 27), version 0.</summary>
-public sealed class RegisterControllerRecord : IMetadataRecord, IMessageType<RegisterControllerRecord>
+internal sealed class RegisterControllerRecord : IMetadataRecord, IMessageType<RegisterControllerRecord>
 {
     public static short RecordType => 27;
 

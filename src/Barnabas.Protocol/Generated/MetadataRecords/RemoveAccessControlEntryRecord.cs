@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>RemoveAccessControlEntryRecord (type 19), version 0.</summary>
-public sealed class RemoveAccessControlEntryRecord : IMetadataRecord, IMessageType<RemoveAccessControlEntryRecord>
+internal sealed class RemoveAccessControlEntryRecord : IMetadataRecord, IMessageType<RemoveAccessControlEntryRecord>
 {
     public static short RecordType => 19;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>RemoveDelegationTokenRecord (type 26), version 0.</summary>
-public sealed class RemoveDelegationTokenRecord : IMetadataRecord, IMessageType<RemoveDelegationTokenRecord>
+internal sealed class RemoveDelegationTokenRecord : IMetadataRecord, IMessageType<RemoveDelegationTokenRecord>
 {
     public static short RecordType => 26;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>RemoveTopicRecord (type 9), version 0.</summary>
-public sealed class RemoveTopicRecord : IMetadataRecord, IMessageType<RemoveTopicRecord>
+internal sealed class RemoveTopicRecord : IMetadataRecord, IMessageType<RemoveTopicRecord>
 {
     public static short RecordType => 9;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>RemoveUserScramCredentialRecord (type 22), version 0.</summary>
-public sealed class RemoveUserScramCredentialRecord : IMetadataRecord, IMessageType<RemoveUserScramCredentialRecord>
+internal sealed class RemoveUserScramCredentialRecord : IMetadataRecord, IMessageType<RemoveUserScramCredentialRecord>
 {
     public static short RecordType => 22;
 

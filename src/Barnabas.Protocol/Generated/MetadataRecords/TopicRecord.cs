@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>TopicRecord (type 2), version 0.</summary>
-public sealed class TopicRecord : IMetadataRecord, IMessageType<TopicRecord>
+internal sealed class TopicRecord : IMetadataRecord, IMessageType<TopicRecord>
 {
     public static short RecordType => 2;
 

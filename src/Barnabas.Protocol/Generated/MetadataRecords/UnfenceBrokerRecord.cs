@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>UnfenceBrokerRecord (type 8), version 0.</summary>
-public sealed class UnfenceBrokerRecord : IMetadataRecord, IMessageType<UnfenceBrokerRecord>
+internal sealed class UnfenceBrokerRecord : IMetadataRecord, IMessageType<UnfenceBrokerRecord>
 {
     public static short RecordType => 8;
 

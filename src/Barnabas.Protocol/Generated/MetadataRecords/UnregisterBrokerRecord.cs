@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>UnregisterBrokerRecord (type 1), version 0.</summary>
-public sealed class UnregisterBrokerRecord : IMetadataRecord, IMessageType<UnregisterBrokerRecord>
+internal sealed class UnregisterBrokerRecord : IMetadataRecord, IMessageType<UnregisterBrokerRecord>
 {
     public static short RecordType => 1;
 

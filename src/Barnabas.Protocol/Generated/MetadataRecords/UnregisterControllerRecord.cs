@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>UnregisterControllerRecord (type 29), version 0.</summary>
-public sealed class UnregisterControllerRecord : IMetadataRecord, IMessageType<UnregisterControllerRecord>
+internal sealed class UnregisterControllerRecord : IMetadataRecord, IMessageType<UnregisterControllerRecord>
 {
     public static short RecordType => 29;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>UserScramCredentialRecord (type 11), version 0.</summary>
-public sealed class UserScramCredentialRecord : IMetadataRecord, IMessageType<UserScramCredentialRecord>
+internal sealed class UserScramCredentialRecord : IMetadataRecord, IMessageType<UserScramCredentialRecord>
 {
     public static short RecordType => 11;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.MetadataRecords;
 
 /// <summary>ZkMigrationStateRecord (type 21), version 0.</summary>
-public sealed class ZkMigrationStateRecord : IMetadataRecord, IMessageType<ZkMigrationStateRecord>
+internal sealed class ZkMigrationStateRecord : IMetadataRecord, IMessageType<ZkMigrationStateRecord>
 {
     public static short RecordType => 21;
 

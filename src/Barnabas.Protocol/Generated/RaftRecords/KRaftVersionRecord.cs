@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.RaftRecords;
 
 /// <summary>KRaftVersionRecord, version 0.</summary>
-public sealed class KRaftVersionRecord : IMessageType<KRaftVersionRecord>
+internal sealed class KRaftVersionRecord : IMessageType<KRaftVersionRecord>
 {
     public static short LowestVersion => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.RaftRecords;
 
 /// <summary>LeaderChangeMessage, versions 0 to 1.</summary>
-public sealed class LeaderChangeMessage : IMessageType<LeaderChangeMessage>
+internal sealed class LeaderChangeMessage : IMessageType<LeaderChangeMessage>
 {
     public static short LowestVersion => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.RaftRecords;
 
 /// <summary>QuorumStateData, versions 0 to 1.</summary>
-public sealed class QuorumStateData : IMessageType<QuorumStateData>
+internal sealed class QuorumStateData : IMessageType<QuorumStateData>
 {
     public static short LowestVersion => 0;
 

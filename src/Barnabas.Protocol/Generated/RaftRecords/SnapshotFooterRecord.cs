@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.RaftRecords;
 
 /// <summary>SnapshotFooterRecord, version 0.</summary>
-public sealed class SnapshotFooterRecord : IMessageType<SnapshotFooterRecord>
+internal sealed class SnapshotFooterRecord : IMessageType<SnapshotFooterRecord>
 {
     public static short LowestVersion => 0;
 

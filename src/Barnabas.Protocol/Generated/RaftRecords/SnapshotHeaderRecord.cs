@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.RaftRecords;
 
 /// <summary>SnapshotHeaderRecord, version 0.</summary>
-public sealed class SnapshotHeaderRecord : IMessageType<SnapshotHeaderRecord>
+internal sealed class SnapshotHeaderRecord : IMessageType<SnapshotHeaderRecord>
 {
     public static short LowestVersion => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.RaftRecords;
 
 /// <summary>VotersRecord, version 0.</summary>
-public sealed class VotersRecord : IMessageType<VotersRecord>
+internal sealed class VotersRecord : IMessageType<VotersRecord>
 {
     public static short LowestVersion => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.ShareRecords;
 
 /// <summary>ShareSnapshotKey (type 0), version 0.</summary>
-public sealed class ShareSnapshotKey : IMessageType<ShareSnapshotKey>
+internal sealed class ShareSnapshotKey : IMessageType<ShareSnapshotKey>
 {
     public static short RecordType => 0;
 

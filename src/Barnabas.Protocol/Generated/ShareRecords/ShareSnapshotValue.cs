@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.ShareRecords;
 
 /// <summary>ShareSnapshotValue (type 0), version 0.</summary>
-public sealed class ShareSnapshotValue : IMessageType<ShareSnapshotValue>
+internal sealed class ShareSnapshotValue : IMessageType<ShareSnapshotValue>
 {
     public static short RecordType => 0;
 

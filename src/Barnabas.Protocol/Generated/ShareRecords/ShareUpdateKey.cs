@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.ShareRecords;
 
 /// <summary>ShareUpdateKey (type 1), version 0.</summary>
-public sealed class ShareUpdateKey : IMessageType<ShareUpdateKey>
+internal sealed class ShareUpdateKey : IMessageType<ShareUpdateKey>
 {
     public static short RecordType => 1;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.ShareRecords;
 
 /// <summary>ShareUpdateValue (type 1), version 0.</summary>
-public sealed class ShareUpdateValue : IMessageType<ShareUpdateValue>
+internal sealed class ShareUpdateValue : IMessageType<ShareUpdateValue>
 {
     public static short RecordType => 1;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.StorageRecords;
 
 /// <summary>AbortedTxn, version 0.</summary>
-public sealed class AbortedTxn : IMessageType<AbortedTxn>
+internal sealed class AbortedTxn : IMessageType<AbortedTxn>
 {
     public static short LowestVersion => 0;
 

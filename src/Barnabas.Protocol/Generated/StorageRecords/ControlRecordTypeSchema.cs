@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.StorageRecords;
 
 /// <summary>ControlRecordTypeSchema, version 0.</summary>
-public sealed class ControlRecordTypeSchema : IMessageType<ControlRecordTypeSchema>
+internal sealed class ControlRecordTypeSchema : IMessageType<ControlRecordTypeSchema>
 {
     public static short LowestVersion => 0;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.StorageRecords;
 
 /// <summary>ProducerSnapshot, version 1.</summary>
-public sealed class ProducerSnapshot : IMessageType<ProducerSnapshot>
+internal sealed class ProducerSnapshot : IMessageType<ProducerSnapshot>
 {
     public static short LowestVersion => 1;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.StorageRecords;
 
 /// <summary>RemoteLogSegmentMetadataRecord (type 0), version 0.</summary>
-public sealed class RemoteLogSegmentMetadataRecord : IMessageType<RemoteLogSegmentMetadataRecord>
+internal sealed class RemoteLogSegmentMetadataRecord : IMessageType<RemoteLogSegmentMetadataRecord>
 {
     public static short RecordType => 0;
 

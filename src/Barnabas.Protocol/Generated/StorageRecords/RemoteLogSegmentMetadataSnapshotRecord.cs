@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.StorageRecords;
 
 /// <summary>RemoteLogSegmentMetadataSnapshotRecord (type 3), version 0.</summary>
-public sealed class RemoteLogSegmentMetadataSnapshotRecord : IMessageType<RemoteLogSegmentMetadataSnapshotRecord>
+internal sealed class RemoteLogSegmentMetadataSnapshotRecord : IMessageType<RemoteLogSegmentMetadataSnapshotRecord>
 {
     public static short RecordType => 3;
 

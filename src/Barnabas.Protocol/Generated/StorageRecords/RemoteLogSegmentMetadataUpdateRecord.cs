@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.StorageRecords;
 
 /// <summary>RemoteLogSegmentMetadataUpdateRecord (type 1), version 0.</summary>
-public sealed class RemoteLogSegmentMetadataUpdateRecord : IMessageType<RemoteLogSegmentMetadataUpdateRecord>
+internal sealed class RemoteLogSegmentMetadataUpdateRecord : IMessageType<RemoteLogSegmentMetadataUpdateRecord>
 {
     public static short RecordType => 1;
 

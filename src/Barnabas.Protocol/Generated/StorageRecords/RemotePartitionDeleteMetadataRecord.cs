@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.StorageRecords;
 
 /// <summary>RemotePartitionDeleteMetadataRecord (type 2), version 0.</summary>
-public sealed class RemotePartitionDeleteMetadataRecord : IMessageType<RemotePartitionDeleteMetadataRecord>
+internal sealed class RemotePartitionDeleteMetadataRecord : IMessageType<RemotePartitionDeleteMetadataRecord>
 {
     public static short RecordType => 2;
 

@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.TransactionRecords;
 
 /// <summary>EndTxnMarker, version 0.</summary>
-public sealed class EndTxnMarker : IMessageType<EndTxnMarker>
+internal sealed class EndTxnMarker : IMessageType<EndTxnMarker>
 {
     public static short LowestVersion => 0;
 

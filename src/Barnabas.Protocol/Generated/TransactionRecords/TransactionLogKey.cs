@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.TransactionRecords;
 
 /// <summary>TransactionLogKey (type 0), version 0.</summary>
-public sealed class TransactionLogKey : IMessageType<TransactionLogKey>
+internal sealed class TransactionLogKey : IMessageType<TransactionLogKey>
 {
     public static short RecordType => 0;
 

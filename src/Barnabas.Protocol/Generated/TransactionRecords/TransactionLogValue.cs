@@ -10,7 +10,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Protocol.TransactionRecords;
 
 /// <summary>TransactionLogValue (type 0), versions 0 to 1.</summary>
-public sealed class TransactionLogValue : IMessageType<TransactionLogValue>
+internal sealed class TransactionLogValue : IMessageType<TransactionLogValue>
 {
     public static short RecordType => 0;
 

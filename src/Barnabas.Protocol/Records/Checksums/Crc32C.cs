@@ -9,7 +9,7 @@ namespace Barnabas.Protocol.Records;
 /// cycles, but one can start in each cycle, so long input is read as three parallel streams whose checksums are then joined with a table. Stateless
 /// and thread-safe.
 /// </summary>
-public static class Crc32C
+internal static class Crc32C
 {
     private const int LongStream = 4096;
     private const int ShortStream = 256;

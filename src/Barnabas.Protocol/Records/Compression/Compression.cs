@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Records;
 
 /// <summary>Finds codecs by their number in the batch attributes. Thread-safe; codecs keep no state between calls.</summary>
-public static class Compression
+internal static class Compression
 {
     private static readonly GzipCodec Gzip = new();
     private static readonly SnappyCodec Snappy = new();

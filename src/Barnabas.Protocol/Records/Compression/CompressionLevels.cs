@@ -1,4 +1,4 @@
 namespace Barnabas.Protocol.Records;
 
 /// <summary>The range and default of a codec's compression level, as in Kafka's configuration. Immutable.</summary>
-public readonly record struct CompressionLevels(int Min, int Max, int Default);
+internal readonly record struct CompressionLevels(int Min, int Max, int Default);

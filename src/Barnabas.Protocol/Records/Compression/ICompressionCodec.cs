@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Records;
 
 /// <summary>A compression format. Implementations are thread-safe.</summary>
-public interface ICompressionCodec
+internal interface ICompressionCodec
 {
     CompressionCodec Codec { get; }
 

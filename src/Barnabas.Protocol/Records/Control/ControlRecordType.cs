@@ -1,7 +1,7 @@
 namespace Barnabas.Protocol.Records;
 
 /// <summary>The type of a control record, numbered as in its key.</summary>
-public enum ControlRecordType : short
+internal enum ControlRecordType : short
 {
     /// <summary>A type that a later version defined. Such records must be skipped.</summary>
     Unknown = -1,

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Barnabas.Protocol.Records;
 
 /// <summary>Reads and writes control records. The key holds a version and the type, which determines the schema of the value. Stateless.</summary>
-public static class ControlRecords
+internal static class ControlRecords
 {
     private const short KeyVersion = 0;
     private const int KeySize = 2 * sizeof(short);

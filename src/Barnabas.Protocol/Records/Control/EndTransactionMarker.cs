@@ -5,7 +5,7 @@ namespace Barnabas.Protocol.Records;
 /// <summary>The marker that ends a producer's transaction in a partition. Immutable.</summary>
 /// <param name="Type">Commit or Abort.</param>
 /// <param name="CoordinatorEpoch">The epoch of the transaction coordinator that made the decision.</param>
-public readonly record struct EndTransactionMarker(ControlRecordType Type, int CoordinatorEpoch)
+internal readonly record struct EndTransactionMarker(ControlRecordType Type, int CoordinatorEpoch)
 {
     private const short ValueVersion = 0;
     private const int ValueSize = sizeof(short) + sizeof(int);

@@ -6,7 +6,7 @@ namespace Barnabas.Protocol.Records.Legacy;
 /// Converts between v2 batches and the message sets of formats 0 and 1 that clients before Kafka 0.11 use. Keeps timestamps and compression.
 /// Stateless and thread-safe.
 /// </summary>
-public static class LegacyConverter
+internal static class LegacyConverter
 {
     /// <summary>Whether records are in format 0 or 1. At least one message header must be present.</summary>
     public static bool IsLegacy(ReadOnlySpan<byte> records) =>

@@ -7,7 +7,7 @@ namespace Barnabas.Protocol.Records.Legacy;
 /// </summary>
 /// <param name="messages">Consecutive complete messages.</param>
 /// <param name="maxBytes">The size limit of one message's decompressed records.</param>
-public sealed class LegacyMessageSet(ReadOnlyMemory<byte> messages, int maxBytes) : IDisposable
+internal sealed class LegacyMessageSet(ReadOnlyMemory<byte> messages, int maxBytes) : IDisposable
 {
     private ReadOnlyMemory<byte> _messages = messages;
     private ReadOnlyMemory<byte> _inner;

@@ -1,5 +1,6 @@
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Management.Moving;
 

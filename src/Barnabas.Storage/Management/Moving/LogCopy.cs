@@ -2,6 +2,7 @@ using System.Buffers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Epochs;
 using Barnabas.Storage.Logs;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Management.Moving;
 

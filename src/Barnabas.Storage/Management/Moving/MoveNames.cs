@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Management.Moving;
 

@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Loading;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Management.Moving;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Management.Moving;
 

@@ -1,4 +1,4 @@
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 
 namespace Barnabas.Storage.Tiering.Catalog;
 

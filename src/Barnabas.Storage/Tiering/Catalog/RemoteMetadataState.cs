@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Protocol.StorageRecords;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 
 namespace Barnabas.Storage.Tiering.Catalog;
 

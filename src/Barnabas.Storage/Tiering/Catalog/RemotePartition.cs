@@ -1,3 +1,5 @@
+using Barnabas.Storage.Records;
+
 namespace Barnabas.Storage.Tiering.Catalog;
 
 /// <summary>The partition that remote segments belong to. Its segments share one instance.</summary>

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 
 namespace Barnabas.Storage.Tiering.Catalog;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Unicode;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage.Tiering.Layout;

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Tiering.Catalog;
 
 namespace Barnabas.Storage.Tiering.Layout;

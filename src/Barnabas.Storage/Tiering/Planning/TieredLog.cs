@@ -1,3 +1,4 @@
+using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tiering.Catalog;
 

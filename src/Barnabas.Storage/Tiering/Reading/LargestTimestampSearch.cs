@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tiering.Cache;
 using Barnabas.Storage.Tiering.Catalog;

@@ -1,6 +1,7 @@
 using Barnabas.Memory;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tiering.Cache;
 using Barnabas.Storage.Tiering.Catalog;

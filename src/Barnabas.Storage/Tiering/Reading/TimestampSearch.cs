@@ -1,5 +1,6 @@
 using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tiering.Cache;
 using Barnabas.Storage.Tiering.Catalog;

@@ -84,7 +84,7 @@ public sealed class DeadLetterCluster : IAsyncLifetime
         Assert.Equal(ErrorCode.None, SourceOf(name).Append(batch.ToArray()).ErrorCode);
     }
 
-    public Barnabas.Broker.Partitions.Partition SourceOf(string name) =>
+    internal Barnabas.Broker.Partitions.Partition SourceOf(string name) =>
         Source.Partitions.Find(name, 2, out var partition) == ErrorCode.None
             ? partition!
             : throw new InvalidOperationException($"Broker 1 does not lead {name}.");

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Sharing.DeadLetters;
 using Barnabas.Memory;
 using Barnabas.Protocol.Errors;
@@ -29,7 +28,7 @@ public sealed class SourceRecordsTests
             new() { PartitionLeaderEpoch = 0, BaseOffset = 5, IsControl = true, IsTransactional = true, ProducerId = 7, ProducerEpoch = 0 });
         marker.Append(0, new byte[4], new byte[6]);
         Assert.Equal(ErrorCode.None, log.AppendAsFollower(marker.ToArray(), 0).ErrorCode);
-        var source = new Partition(log.TopicPartition, Guid.Empty, 1, log);
+        var source = SoleReplica.Of(log, Guid.Empty);
         using DeadLetterBatch letters = new(new(new("workers", Guid.Empty, 0), 0, 5, 1, DeadLetterReason.Rejected), "t", 0, new(10_000, 10_000));
 
         Assert.Equal(ErrorCode.None, SourceRecords.Copy(source, letters, new MemoryBudget(64 << 20, Threads.System, TimeProvider.System)).Error);

@@ -71,7 +71,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
     public ValueTask DisposeAsync() => Cluster.DisposeAsync();
 
     /// <summary>Appends a batch in which the record at offset n has the value "vn" and the timestamp 1000 + 10n.</summary>
-    public static void Append(Partition partition, int count)
+    internal static void Append(Partition partition, int count)
     {
         using var batch = new RecordBatchBuilder();
         for (long offset = partition.Log.LogEndOffset; batch.Count < count; offset++)
@@ -83,7 +83,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
     }
 
     /// <summary>Applies the local retention itself, which the broker does at most once a second.</summary>
-    public static Task UntilLocalStartAsync(Partition partition, long offset) => QuorumSite.UntilAsync(() =>
+    internal static Task UntilLocalStartAsync(Partition partition, long offset) => QuorumSite.UntilAsync(() =>
     {
         partition.Log.DeleteOldSegments(now: 0);
         return partition.Log.LocalLogStartOffset == offset;
@@ -93,7 +93,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
         Assert.Single(response.Responses, one => one.Topic == topic).Partitions[0];
 
     /// <summary>Creates a tiered topic with offsets 0 to 5 in three remote segments, and 6 and 7 on the disk.</summary>
-    public async Task<Partition> FillAsync(string topic)
+    internal async Task<Partition> FillAsync(string topic)
     {
         var partition = await CreateAsync(topic, [1], Tiered);
         for (int i = 0; i < 3; i++)
@@ -107,7 +107,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
         return partition;
     }
 
-    public async Task<Partition> CreateAsync(string topic, int[] replicas, params (string Key, string Value)[] settings)
+    internal async Task<Partition> CreateAsync(string topic, int[] replicas, params (string Key, string Value)[] settings)
     {
         CreateTopicsRequest.CreatableTopic created = new()
         {
@@ -124,7 +124,7 @@ public sealed class ReadingCluster : IAsyncLifetime, ICollectionFixture<ReadingC
         return partition!;
     }
 
-    public Task<KafkaConnection> ConnectAsync(int broker = 1) =>
+    internal Task<KafkaConnection> ConnectAsync(int broker = 1) =>
         KafkaConnection.ConnectAsync("127.0.0.1", Cluster.Node(broker).Broker.Listeners[0].Port, new(), TimeProvider.System);
 
     public async Task<TResponse> CallAsync<TResponse>(IRequest<TResponse> request, short version, int broker = 1)

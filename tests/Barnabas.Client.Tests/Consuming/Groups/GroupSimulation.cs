@@ -3,6 +3,7 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Assignors;
 using Barnabas.Client.Consuming.Groups;
 using Barnabas.Coordination.Tests.Support;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 

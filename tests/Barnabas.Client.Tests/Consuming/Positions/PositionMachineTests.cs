@@ -3,6 +3,7 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
+using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 

@@ -3,7 +3,6 @@ using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Tests.Groups.Migration;
 using Barnabas.Coordination.Tests.Support;
 using Barnabas.Protocol.Messages;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Coordination.Tests.Groups.Consumers;
 
@@ -50,7 +49,7 @@ public sealed class CompactedLogTests
 
     private void AssertLoads(Func<int, bool> isRead)
     {
-        GroupShard shard = new(_groups.Bench.Configuration, new Random(1), NullLogger.Instance);
+        GroupShard shard = GroupBench.NewShard(_groups.Bench.Configuration, new Random(1));
         foreach (int offset in Enumerable.Range(0, _log.Count).Where(isRead))
         {
             shard.Replay(_log[offset], offset, -1, -1);

@@ -308,7 +308,7 @@ public sealed class MigrationTests
     [Theory]
     [InlineData(1, GroupType.Consumer)]
     [InlineData(2, GroupType.Classic)]
-    public void Removing_the_last_consumer_turns_the_group_back_if_it_is_small_enough(int maxSize, GroupType expected)
+    internal void Removing_the_last_consumer_turns_the_group_back_if_it_is_small_enough(int maxSize, GroupType expected)
     {
         Consumers.Configuration.Broker = Consumers.Configuration.Broker with { MaxSize = maxSize };
         Consumers.Join("b", "foo");

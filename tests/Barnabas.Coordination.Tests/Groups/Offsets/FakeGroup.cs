@@ -6,7 +6,7 @@ using Barnabas.Protocol.GroupRecords;
 namespace Barnabas.Coordination.Tests.Groups.Offsets;
 
 /// <summary>A group that says what a test wants it to; as made, one without members.</summary>
-public sealed class FakeGroup(string id) : Group(id)
+internal sealed class FakeGroup(string id) : Group(id)
 {
     public GroupType FakeType { get; set; }
 

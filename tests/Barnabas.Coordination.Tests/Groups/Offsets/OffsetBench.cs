@@ -9,7 +9,7 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.Coordination.Tests.Groups.Offsets;
 
 /// <summary>An <see cref="OffsetShard"/> on the bench, and requests to it in short form.</summary>
-public sealed class OffsetBench(FakeGroupConfiguration configuration) : ShardBench<OffsetShard>(() => new(configuration), GroupRecordTypes.Codec)
+internal sealed class OffsetBench(FakeGroupConfiguration configuration) : ShardBench<OffsetShard>(() => new(configuration), GroupRecordTypes.Codec)
 {
     public OffsetBench()
         : this(new FakeGroupConfiguration())

@@ -10,12 +10,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Barnabas.Coordination.Tests.Groups.Offsets;
 
 /// <summary>A shard of offsets and <see cref="FakeGroup"/>s alone.</summary>
-public sealed class OffsetShard : ICoordinatorShard
+internal sealed class OffsetShard : ICoordinatorShard
 {
     public OffsetShard(IGroupConfiguration configuration)
     {
         Offsets = new(Groups, configuration, id => new FakeGroup(id), NullLogger.Instance);
-        Administration = new(Groups, Offsets, new ClassicMembership(Groups, configuration, new Random(1), NullLogger.Instance), NullLogger.Instance);
+        var classic = new ClassicMembership(Groups, configuration, new Random(1), new GroupEvents(NullLogger.Instance, observer: null));
+        Administration = new(Groups, Offsets, classic, NullLogger.Instance);
     }
 
     public GroupTable Groups { get; } = new();

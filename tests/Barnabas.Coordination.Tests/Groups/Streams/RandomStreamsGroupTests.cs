@@ -4,7 +4,6 @@ using Barnabas.Coordination.Groups.Streams.Tasks;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.Tests.Support;
 using Barnabas.Protocol.Errors;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Coordination.Tests.Groups.Streams;
 
@@ -120,7 +119,7 @@ public sealed class RandomStreamsGroupTests
         ];
         foreach (int read in (int[])[0, random.Next(log.Count), log.Count])
         {
-            GroupShard shard = new(streams.Bench.Configuration, random, NullLogger.Instance);
+            GroupShard shard = GroupBench.NewShard(streams.Bench.Configuration, random);
             foreach (int offset in Enumerable.Range(0, log.Count).Where(offset => offset < read || kept.Contains(offset)))
             {
                 shard.Replay(log[offset], offset, -1, -1);

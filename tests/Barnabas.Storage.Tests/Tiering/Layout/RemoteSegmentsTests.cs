@@ -1,6 +1,6 @@
 using System.Text;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Layout;

@@ -1,4 +1,5 @@
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Cache;
 using Barnabas.Storage.Tiering.Catalog;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Barnabas.Memory;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
+using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 using Barnabas.Storage.Tiering.Cache;
 using Barnabas.Storage.Tiering.Catalog;

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Records.Legacy;
-using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Layout;

@@ -1,4 +1,5 @@
-using Barnabas.Broker.Cluster;
+using Barnabas.Broker.Controllers;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.ZooKeeperMode.Store;
@@ -8,7 +9,7 @@ using Barnabas.Metadata.Znodes;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Wire;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.ZooKeeperMode.Controlling;

@@ -2,7 +2,8 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Management;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.ZooKeeperMode.Membership;
 

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;

@@ -1,5 +1,5 @@
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.LogDirs;
 using Barnabas.Protocol.Wire;

@@ -1,7 +1,7 @@
 using Barnabas.Broker.ShareState;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Protocol.Errors;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Groups.Shares;
 

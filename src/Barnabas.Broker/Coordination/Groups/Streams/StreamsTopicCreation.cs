@@ -1,5 +1,4 @@
 using Barnabas.Broker.Changes;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Groups;

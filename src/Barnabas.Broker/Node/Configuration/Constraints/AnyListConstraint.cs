@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary>A list whose elements are checked by the code that uses them. If the key is absent, its default applies.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AnyListConstraint : ConfigConstraint
+internal sealed record AnyListConstraint : ConfigConstraint
 {
     public override string Description => "non-empty list";
 

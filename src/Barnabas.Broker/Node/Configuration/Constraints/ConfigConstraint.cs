@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary>Restricts the values of a key, beyond its type. Immutable.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ConfigConstraint
+internal abstract record ConfigConstraint
 {
     /// <summary>The allowed values as Kafka's documentation writes them, for example <c>[1,...]</c>.</summary>
     public abstract string Description { get; }

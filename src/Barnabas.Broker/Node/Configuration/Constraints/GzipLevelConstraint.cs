@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary>Compression levels of zlib: 1 to 9, or -1 for zlib's default.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GzipLevelConstraint : ConfigConstraint
+internal sealed record GzipLevelConstraint : ConfigConstraint
 {
     public override string Description => "[1,...,9] or -1";
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary>A list without empty elements. If <paramref name="Allowed"/> is not empty, only these words are accepted. Parsing drops duplicates.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ListConstraint(IReadOnlyList<string> Allowed, bool EmptyAllowed, bool NullAllowed = false) : ConfigConstraint
+internal sealed record ListConstraint(IReadOnlyList<string> Allowed, bool EmptyAllowed, bool NullAllowed = false) : ConfigConstraint
 {
     public override string Description => Allowed.Count == 0 ? "" : $"[{string.Join(", ", Allowed)}]";
 

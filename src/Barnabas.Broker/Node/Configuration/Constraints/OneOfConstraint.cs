@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary>One of several allowed words.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OneOfConstraint(IReadOnlyList<string> Allowed, bool IgnoreCase = false) : ConfigConstraint
+internal sealed record OneOfConstraint(IReadOnlyList<string> Allowed, bool IgnoreCase = false) : ConfigConstraint
 {
     public override string Description => $"{(IgnoreCase ? "(case insensitive) " : "")}[{string.Join(", ", Allowed)}]";
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary>Numbers from <paramref name="Minimum"/> to <paramref name="Maximum"/>, inclusive. A null bound means no limit.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RangeConstraint(decimal? Minimum, decimal? Maximum = null) : ConfigConstraint
+internal sealed record RangeConstraint(decimal? Minimum, decimal? Maximum = null) : ConfigConstraint
 {
     public override string Description => Maximum is null ? $"[{Minimum},...]" : $"[{Minimum},...,{Maximum}]";
 

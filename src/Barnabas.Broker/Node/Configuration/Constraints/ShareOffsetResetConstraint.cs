@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml;
@@ -6,8 +5,7 @@ using System.Xml;
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary><c>latest</c>, <c>earliest</c>, or <c>by_duration:</c> followed by an ISO 8601 duration that is not negative.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ShareOffsetResetConstraint : ConfigConstraint
+internal sealed partial record ShareOffsetResetConstraint : ConfigConstraint
 {
     private const string ByDuration = "by_duration:";
 

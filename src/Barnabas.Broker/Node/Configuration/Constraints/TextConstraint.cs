@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary>A string. The parameters say whether it may be empty or null.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TextConstraint(bool EmptyAllowed, bool NullAllowed = false) : ConfigConstraint
+internal sealed record TextConstraint(bool EmptyAllowed, bool NullAllowed = false) : ConfigConstraint
 {
     public override string Description => EmptyAllowed ? "non-null string" : "non-empty string";
 

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Barnabas.Broker.Configuration.Constraints;
 
 /// <summary>A list of <c>partition:broker</c> pairs, or <c>*</c> for all replicas.</summary>
-[Obsolete(InternalUse.Message, DiagnosticId = InternalUse.DiagnosticId), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ThrottledReplicasConstraint : ConfigConstraint
+internal sealed record ThrottledReplicasConstraint : ConfigConstraint
 {
     public override string Description => "[partitionId]:[brokerId],[partitionId]:[brokerId],...";
 

@@ -1,5 +1,4 @@
 using Barnabas.Broker.Changes;
-using Barnabas.Broker.Cluster;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Peers;
@@ -10,7 +9,7 @@ using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Sharing.DeadLetters;
 
