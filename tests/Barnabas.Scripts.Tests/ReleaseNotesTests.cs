@@ -61,10 +61,10 @@ public sealed class ReleaseNotesTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Address, "[a](docs/a.md#b), [`c`\nd](e)", $"[a]({Files}/docs/a.md#b), [`c`\nd]({Files}/e)")]
+    [InlineData(Address, "[a](pages/a.md#b), [`c`\nd](e)", $"[a]({Files}/pages/a.md#b), [`c`\nd]({Files}/e)")]
     [InlineData(Address, "See [*](#040).", $"See [*]({Files}/CHANGELOG.md#040).")]
     [InlineData(Address, "[a](https://example.org/b) `c[0](d)`", "[a](https://example.org/b) `c[0](d)`")]
-    [InlineData("", "See [the steps](docs/a.md).", "See the steps (`docs/a.md` in the repository).")]
+    [InlineData("", "See [the steps](pages/a.md).", "See the steps (`pages/a.md` in the repository).")]
     public async Task Links_work_outside_the_repository(string address, string text, string expected)
     {
         CommandResult result = await ReleaseAsync("tag", $"## 0.5.0\n{text}\n", address);

@@ -4,7 +4,6 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Producing;
 using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Replication;
-using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Coordination.Transactions;
 using Barnabas.Memory;
 using Barnabas.Metadata.Images;
