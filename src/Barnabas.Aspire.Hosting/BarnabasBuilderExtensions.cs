@@ -78,6 +78,9 @@ public static class BarnabasBuilderExtensions
         if (!settings.ContainsKey("log.dirs") && !settings.ContainsKey("log.dir"))
         {
             settings["log.dirs"] = context.ExecutionContext.Services.GetRequiredKeyedService<TemporaryData>(broker).Path;
+
+            // The data ends with the AppHost, so a flush would protect nothing.
+            settings.TryAdd("barnabas.flush.before.ack", "false");
         }
 
         string[] arguments =

@@ -32,7 +32,7 @@ public sealed class AspireTests(PackedPackages packages)
 
         TestContext.Current.TestOutputHelper!.WriteLine(printed);
         Assert.Equal(
-            ["> service: 0", "> read: hello", "> console: text/html", "> temporary directories: 1"],
+            ["> service: 0", "> read: hello", "> kafka flushes: false", "> kept flushes: true", "> console: text/html", "> temporary directories: 1"],
             printed.Split('\n', StringSplitOptions.TrimEntries).Where(static line => line.StartsWith('>')));
         Assert.Empty(Directory.GetDirectories(temporary.Path, "barnabas-aspire-*"));
         Assert.True(File.Exists(Path.Combine(made, "..", "AppHost", "kept data", "meta.properties")));

@@ -64,9 +64,9 @@ internal sealed class NodeConfiguration(Settings settings, int id)
             properties["log.message.timestamp.after.max.ms"] = $"{long.MaxValue}";
         }
 
-        if (settings.FlushesEveryRecord)
+        if (!settings.FlushesEveryRecord)
         {
-            properties["log.flush.interval.messages"] = "1";
+            properties["barnabas.flush.before.ack"] = "false";
         }
 
         if (settings.Home != MetadataHome.KRaft)

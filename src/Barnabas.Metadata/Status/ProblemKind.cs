@@ -6,6 +6,9 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     /// <summary>The code of a notice, which a broker sends in the form of a problem so that ACLs filter its topics.</summary>
     public const string TopicsBreakRules = "topics-break-rules";
 
+    /// <inheritdoc cref="TopicsBreakRules"/>
+    public const string TopicsUnflushed = "topics-unflushed";
+
     private static readonly List<ProblemKind> Declared = [];
 
     public static readonly ProblemKind NoQuorum = Critical("no-quorum");
@@ -35,7 +38,6 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind MirrorIncomplete = Warning("mirror-incomplete", blocksRestarts: false);
     public static readonly ProblemKind MirrorStale = Warning("mirror-stale", blocksRestarts: false);
     public static readonly ProblemKind RetentionPaused = Warning("retention-paused", blocksRestarts: false);
-    public static readonly ProblemKind TransactionsUnflushed = Warning("transactions-unflushed", blocksRestarts: false);
     public static readonly ProblemKind CertificateExpiring = Warning("certificate-expiring", blocksRestarts: false);
     public static readonly ProblemKind RulesNotEnforced = Warning("rules-not-enforced", blocksRestarts: false);
     public static readonly ProblemKind DeclarationsNotApplied = Warning("declarations-not-applied", blocksRestarts: false);

@@ -17,6 +17,16 @@ internal sealed record Notice(string Code, string Text, string Fix)
             $"These topics keep working, but do not comply with the rules: {StatusWords.Listed(Problem.Of(reported).Topics)}.",
             "Run `barnabas rules check --bootstrap-server HOST:PORT` for all of them, with the reasons.");
 
+    /// <summary>Names the topics that any broker acknowledges before the flush.</summary>
+    public static IEnumerable<Notice> OfUnflushed(IEnumerable<Problem> reported) =>
+        from merged in Problem.Merge(reported.Where(static problem => problem.Code == ProblemKind.TopicsUnflushed))
+        where merged.Partitions.Count > 0
+        select new Notice(
+            merged.Code,
+            $"A power failure can lose acknowledged writes of these topics, which are not flushed first: {StatusWords.Listed(merged.Topics)}.",
+            "Unless you accept that, delete barnabas.flush.before.ack=false from the topics and the brokers. "
+            + "See docs/operate/power-failures.md.");
+
     /// <summary>Names the internal topics that one failure takes offline, unless the cluster has no broker for another replica.</summary>
     public static IEnumerable<Notice> OfInternalTopics(MetadataResponse metadata, int brokers)
     {

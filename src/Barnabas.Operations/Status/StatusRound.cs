@@ -55,9 +55,10 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         var disks = await plain.DisksAsync(Responding.Where(id => _replies[id].Value is null)).ConfigureAwait(false);
         var partitions = await plain.MarkMinIsrAsync(SuspectsOf(metadata, brokers, controller, whole), Responding).ConfigureAwait(false);
         partitions = await new ThrottleSearch(calls, brokers).MarkAsync(partitions, source).ConfigureAwait(false);
+        Problem[] reported = [.. reports.SelectMany(static report => report.Problems).Select(Problem.Of)];
         var facts = new ClusterFacts(brokers, partitions)
         {
-            Reported = [.. reports.SelectMany(static report => report.Problems).Select(Problem.Of), .. disks],
+            Reported = [.. reported.Where(static problem => problem.Code != ProblemKind.TopicsUnflushed), .. disks],
             DownSinceMs = whole.DownBrokers.ToDictionary(static down => down.BrokerId, static down => StatusField.TimeOf(down.SinceMs)),
             LacksController = controller.IsMissing,
             LastHeartbeatMs = StatusField.TimeOf(ReportOf(source)?.LastHeartbeatMs ?? -1),
@@ -69,7 +70,7 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         {
             Unchecked = [.. _unchecked.Distinct()],
             Unsupported = [.. _unsupported, .. _unchecked.Where(static gap => gap.EndsWith($"{StatusWords.OtherSoftware}.", StringComparison.Ordinal))],
-            Notices = [.. Notice.OfInternalTopics(metadata, metadata.Brokers.Count), .. Notice.OfRules(whole)],
+            Notices = [.. Notice.OfInternalTopics(metadata, metadata.Brokers.Count), .. Notice.OfRules(whole), .. Notice.OfUnflushed(reported)],
             ClusterId = metadata.ClusterId,
             TimeMs = nowMs,
             Source = source,
@@ -131,7 +132,7 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
 
     private Task<Attempt<StatusReply>> AskAsync(int broker, bool isForCluster)
     {
-        var query = new StatusQuery { IsForCluster = isForCluster, WithTraffic = withTraffic, WithRestores = true };
+        var query = new StatusQuery { IsForCluster = isForCluster, WithTraffic = withTraffic, WithRestores = true, WithUnflushed = !isForCluster };
         var request = StatusField.RequestOf(query);
         return calls.AskAsync<DescribeClusterResponse, StatusReply>(broker, ApiKey.DescribeCluster, _ => request, StatusField.ReplyIn);
     }

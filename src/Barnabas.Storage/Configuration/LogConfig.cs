@@ -38,7 +38,7 @@ internal sealed record LogConfig
         init => field = Math.Min(value, long.MaxValue / 2);
     } = 60_000;
 
-    /// <summary><c>flush.messages</c>: fsync when this many records have not been flushed.</summary>
+    /// <summary>Flush when this many records are unflushed: 1 with <c>barnabas.flush.before.ack</c>, else <c>flush.messages</c>.</summary>
     public long FlushMessages { get; init; } = long.MaxValue;
 
     /// <summary><c>flush.ms</c>: fsync when this much time has passed since the last flush.</summary>

@@ -22,7 +22,26 @@ public sealed class TopicConfigurationTests
     }
 
     [Fact]
-    public void The_default_log_configuration_is_that_of_the_storage() => Assert.Equal(LogConfig.Default, Broker.TopicDefaults.Log);
+    public void The_default_log_configuration_is_that_of_the_storage_with_a_flush_for_every_write() =>
+        Assert.Equal(LogConfig.Default with { FlushMessages = 1 }, Broker.TopicDefaults.Log);
+
+    [Theory]
+    [InlineData("log.flush.interval.messages=10000", "", 1)]
+    [InlineData("", "flush.messages=10000", 1)]
+    [InlineData("barnabas.flush.before.ack=false", "", long.MaxValue)]
+    [InlineData("", "barnabas.flush.before.ack=false", long.MaxValue)]
+    [InlineData("barnabas.flush.before.ack=false", "barnabas.flush.before.ack=true", 1)]
+    [InlineData("barnabas.flush.before.ack=false", "flush.messages=1", 1)]
+    [InlineData("log.flush.interval.messages=10000", "barnabas.flush.before.ack=false", 10_000)]
+    public void Only_our_own_key_gives_fewer_flushes(string ofBroker, string ofTopic, long flushMessages)
+    {
+        BrokerConfiguration broker = BrokerConfiguration.Parse(SettingsIn($"node.id=1 {ofBroker}"));
+
+        Assert.Equal(flushMessages, broker.ForTopic(SettingsIn(ofTopic)).Log.FlushMessages);
+
+        static Dictionary<string, string> SettingsIn(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(static setting => setting.Split('=')).ToDictionary(static pair => pair[0], static pair => pair[1]);
+    }
 
     [Fact]
     public void Every_setting_of_the_log_follows_its_key()
@@ -37,6 +56,7 @@ public sealed class TopicConfigurationTests
             ["retention.bytes"] = "5",
             ["retention.ms"] = "6",
             ["file.delete.delay.ms"] = "7",
+            ["barnabas.flush.before.ack"] = "false",
             ["flush.messages"] = "8",
             ["flush.ms"] = "9",
             ["max.message.bytes"] = "10",

@@ -91,7 +91,10 @@ public sealed class TypedPropertyTests
         string key = KeyOf(ConfigTable.Topic, property)!;
         string value = Another(ConfigTable.Topic[key]);
 
-        Assert.Equal(value, Read(Parse().ForTopic(new Dictionary<string, string> { [key] = value }).Log, property), ignoreCase: true);
+        // Kafka's flush keys apply only after an opt-out.
+        BrokerConfiguration broker = Parse(("barnabas.flush.before.ack", "false"));
+
+        Assert.Equal(value, Read(broker.ForTopic(new Dictionary<string, string> { [key] = value }).Log, property), ignoreCase: true);
     }
 
     [Fact]

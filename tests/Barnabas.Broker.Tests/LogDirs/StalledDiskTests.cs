@@ -132,7 +132,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
     [Fact]
     public async Task Producers_that_wait_for_a_flush_have_the_same_limits_and_new_logs_avoid_that_disk()
     {
-        await StartAsync([1], "queued.max.requests=4", "log.flush.interval.messages=1");
+        await StartAsync([1], "queued.max.requests=4");
         _disk.HoldSyncs();
         var patient = ProduceAsync(await ConnectAsync(), Cold);
         await QuorumSite.UntilAsync(() => LogOf(Cold)!.Activity.IsOverdue);

@@ -72,11 +72,37 @@ public sealed class UnhealthyLeaderTests
     }
 
     [Fact]
-    public async Task Leader_whose_flush_hangs_stays_where_writes_need_it()
+    public async Task Leader_whose_flush_hangs_hands_over_and_the_waiting_write_fails()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var disk = FreezableDisk.Create();
+        var slow = await StartAsync(site, 1, disk.Disk, $"log.dirs={FreezableDisk.Cold}", "log.dir.failure.timeout.ms=1000");
+        var other = await site.StartBrokerAsync(2);
+        await CreateAndWriteAsync(slow);
+
+        disk.HoldSyncs();
+        Task<ErrorCode> waiting = QuorumSite.ProduceAsync(slow, Topic);
+        try
+        {
+            await QuorumSite.UntilWrittenAsync(other, Topic);
+            await QuorumSite.UntilAsync(() => slow.Partitions.FindTopic(Topic, Guid.Empty)?.Find(0) is not { Role.IsLeader: true });
+        }
+        finally
+        {
+            disk.Thaw();
+        }
+
+        Assert.NotEqual(ErrorCode.None, await waiting);
+        await QuorumSite.UntilAsync(() => site.PartitionOf(Topic).Isr.Length == 2);
+    }
+
+    [Fact]
+    public async Task Leader_whose_flush_hangs_stays_where_unflushed_writes_need_it()
     {
         await using var site = await QuorumSite.StartAsync(settings: TwoInSync);
         var disk = FreezableDisk.Create();
-        var slow = await StartAsync(site, 1, disk.Disk, $"log.dirs={FreezableDisk.Cold}", "log.dir.failure.timeout.ms=1000", TwoInSync);
+        string[] settings = [$"log.dirs={FreezableDisk.Cold}", "log.dir.failure.timeout.ms=1000", TwoInSync, "barnabas.flush.before.ack=false"];
+        var slow = await StartAsync(site, 1, disk.Disk, settings);
         await site.StartBrokerAsync(2);
         await site.StartBrokerAsync(3);
         await QuorumSite.CreateTopicAsync(slow, "spare", 1, 2, 3);

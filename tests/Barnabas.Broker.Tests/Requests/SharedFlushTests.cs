@@ -14,7 +14,7 @@ public sealed class SharedFlushTests
     {
         var disk = DataDisk.Create(out var data);
         await using var site = await QuorumSite.StartAsync();
-        var broker = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk }, settings: "log.flush.interval.messages=1");
+        var broker = await site.StartBrokerAsync(1, adjust: options => options with { Disk = disk });
         await QuorumSite.CreateTopicAsync(broker, "orders", 1);
         await QuorumSite.UntilWrittenAsync(broker, "orders");
         await using var connection =

@@ -34,8 +34,7 @@ public sealed class CopyWriterTests(CopyWriterTests.OneBroker shared) : IClassFi
             ("message.timestamp.before.max.ms", "1"),
             ("message.timestamp.type", "LogAppendTime"),
             ("compression.type", "gzip"),
-            ("confluent.value.schema.validation", "true"),
-            ("flush.messages", "1"));
+            ("confluent.value.schema.validation", "true"));
 
         await topic.AppendAsync(0, At(0, 2), InTransaction(7, 5), End(7, ControlRecordType.Commit, 6), At(9));
 
@@ -43,6 +42,20 @@ public sealed class CopyWriterTests(CopyWriterTests.OneBroker shared) : IClassFi
         byte[] log = topic.LogOn(Cluster.Nodes[0]);
         var first = new RecordBatchHeader(log);
         Assert.Equal((0, Time, CompressionCodec.None), (first.PartitionLeaderEpoch, first.MaxTimestamp, first.Attributes.Codec));
+    }
+
+    [Fact]
+    public async Task The_batches_of_a_request_share_one_flush_which_its_response_waits_for()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = true });
+        await using var topic = await CopiedTopic.CreateAsync(cluster, "flushed");
+        await topic.AppendAsync(0, At(0));
+        int before = cluster.Disk.Flushes;
+
+        await topic.AppendAsync(1, [.. Enumerable.Range(1, 1000).Select(static offset => At(offset))]);
+
+        // The metadata log and the checkpoints are on the same disk.
+        Assert.InRange(cluster.Disk.Flushes - before, 1, 20);
     }
 
     [Fact]

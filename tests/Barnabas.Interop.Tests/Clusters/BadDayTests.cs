@@ -48,7 +48,7 @@ public sealed class BadDayTests
 
         // The first directory gets the first topic, so the second one gets orders.
         await NumberedRecords.CreateAsync(nodes[0], "filler", "1:2:3");
-        await NumberedRecords.CreateAsync(nodes[0], "orders", "1:2:3", "--config", "min.insync.replicas=2");
+        await NumberedRecords.CreateAsync(nodes[0], "orders", "1:2:3", "--config", "min.insync.replicas=2", "--config", "barnabas.flush.before.ack=false");
         await cluster.WriteAsync("orders", 0, 1000);
 
         await nodes[0].KillAsync();

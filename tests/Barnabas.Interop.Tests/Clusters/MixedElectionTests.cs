@@ -10,7 +10,8 @@ public sealed class MixedElectionTests
         BrokerProcess ours = cluster.Brokers[0];
         BrokerProcess apache = cluster.Brokers[1];
         string[] replicas = ["--replica-assignment", $"{cluster.IdOf(ours)}:{cluster.IdOf(apache)}", "--config", "min.insync.replicas=2"];
-        (await ours.ToolAsync("topics", ["--bootstrap-server", ours.Bootstrap, "--create", "--topic", "orders", .. replicas])).Succeeded();
+        string[] unflushed = ["--config", "barnabas.flush.before.ack=false"];
+        (await ours.ToolAsync("topics", ["--bootstrap-server", ours.Bootstrap, "--create", "--topic", "orders", .. replicas, .. unflushed])).Succeeded();
         await WriteAsync("a");
         await WriteAsync("b");
 

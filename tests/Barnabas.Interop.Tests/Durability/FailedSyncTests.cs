@@ -56,7 +56,7 @@ public sealed class FailedSyncTests
         BrokerProcess broker = await starting;
         try
         {
-            await TopicAdmin.CreateAsync(broker.Port, Topic, 1, "flush.messages=1");
+            await TopicAdmin.CreateAsync(broker.Port, Topic, 1);
             await Poll.UntilAsync($"{Topic} is written", Bound, () => IsAcknowledgedAsync(broker));
             return broker;
         }

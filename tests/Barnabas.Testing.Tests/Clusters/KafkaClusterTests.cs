@@ -123,10 +123,14 @@ public sealed class KafkaClusterTests
     public async Task Syncs_of_the_temporary_files_are_counted_but_do_not_reach_the_drive()
     {
         await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("orders", 1);
+        await using var producer = kafka.CreateProducer<string, string>();
+        await producer.SendAsync(new("orders", "key", "first"));
+        int before = kafka.Disk.Flushes;
 
-        await kafka.StopAsync();
+        await producer.SendAsync(new("orders", "key", "second"));
 
-        Assert.True(kafka.Disk.Flushes > 0);
+        Assert.True(kafka.Disk.Flushes > before);
 
         // The operating system would refuse to sync a closed file or a missing directory.
         IDiskFile closed = kafka.Disk.Open(Path.Combine(kafka.DataDirectory, "closed"), create: true);

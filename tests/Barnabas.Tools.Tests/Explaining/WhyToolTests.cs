@@ -44,7 +44,8 @@ public sealed class WhyToolTests
     {
         await using var cluster = await KafkaCluster.StartAsync(3);
         string server = $"--bootstrap-server {cluster.Node(3).Address} --topic orders";
-        (await OurTool.RunAsync("topics", $"{server} --create --replica-assignment 3:1:2 --config min.insync.replicas=3")).Succeeded();
+        const string Settings = "--config min.insync.replicas=3 --config barnabas.flush.before.ack=false";
+        (await OurTool.RunAsync("topics", $"{server} --create --replica-assignment 3:1:2 {Settings}")).Succeeded();
         (await OurTool.RunAsync("console-producer", server, "first\nsecond\n")).Succeeded();
         (await OurTool.RunAsync("console-producer", server, "third\n")).Succeeded();
         await cluster.KillAsync();

@@ -22,7 +22,7 @@ public sealed class NodeProblemTests
     {
         await using var cluster = await StartAsync();
         var person = new OnCall(cluster.BootstrapServers);
-        await cluster.CreateTopicAsync("orders", 1, ("flush.messages", "1"));
+        await cluster.CreateTopicAsync("orders", 1);
         await using var producer = cluster.CreateProducer<string, string>();
         await producer.SendAsync(new("orders", "key", "first"));
 

@@ -14,25 +14,31 @@ public sealed class PowerFailureTests
     private const string Topic = "payments";
 
     [Fact]
-    public async Task Transactions_in_a_flushed_topic_are_reported_until_the_brokers_flush_everything()
+    public async Task The_status_names_a_topic_for_as_long_as_it_opts_out()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = true });
         var person = new OnCall(cluster.BootstrapServers);
-        await cluster.CreateTopicAsync("unflushed", 1);
-        await using var plain = cluster.CreateProducer<string, string>();
-        await plain.SendAsync(new ProducerRecord<string, string>(Topic, "key", "plain"));
-        await using var producer = await TransactionalAsync(cluster, "billing");
-        await CommitAsync(producer, "unflushed", "debit");
-        await person.SeesNoProblemAsync();
+        await cluster.CreateTopicAsync("clicks", 1, ("flush.messages", "1000"));
+        Assert.Empty((await person.SeesNoProblemAsync())["notices"]!.AsArray());
 
-        await CommitAsync(producer, Topic, "debit");
-        var problem = await person.SeesAsync("transactions-unflushed");
-        Assert.Contains(Topic, $"{problem}");
-        await person.FixAsync(problem);
+        await person.RunAsync(StepOf("topics set"));
+        await person.ReadsAsync("cluster status", "NOTICE topics-unflushed", "flushed first: clicks.", "No problems.");
 
-        await person.SeesNoProblemAsync();
-        var state = cluster.Broker.Partitions.FindTopic("__transaction_state", Guid.Empty)!.Find(0)!.Log;
-        await Until.ReachedAsync("the open log has the setting", () => Task.FromResult(state.Config.FlushMessages == 1));
+        await person.RunAsync("topics set clicks barnabas.flush.before.ack=default");
+        await person.UntilAsync(0, static status => status["notices"]!.AsArray() is []);
+    }
+
+    [Fact]
+    public async Task The_status_names_the_topics_of_one_broker_that_opts_out()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 2, InMemoryDisk = true });
+        var person = new OnCall(cluster.BootstrapServers);
+        await person.RunAsync("topics --create --topic first --replica-assignment 1");
+        await person.RunAsync("topics --create --topic second --replica-assignment 1:2");
+
+        await person.RunAsync("configs --alter --broker 2 --add-config barnabas.flush.before.ack=false");
+
+        await person.ReadsAsync("cluster status", "NOTICE topics-unflushed", "flushed first: second.", "No problems.");
     }
 
     [Theory]
@@ -40,7 +46,7 @@ public sealed class PowerFailureTests
     [InlineData("Ongoing")]
     public async Task A_transaction_that_its_coordinator_has_lost_is_aborted_and_a_new_id_continues(string stateOfEarlierOne)
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartUnflushedAsync();
         var person = new OnCall(cluster.BootstrapServers);
         string segment = Path.Combine(cluster.DataDirectory, "__transaction_state-0", $"{0:D20}.log");
         var lost = await TransactionalAsync(cluster, "billing");
@@ -80,11 +86,11 @@ public sealed class PowerFailureTests
         return command.Replace(" --bootstrap-server localhost:9092", "");
     }
 
-    private static async Task<KafkaCluster> StartAsync()
+    private static async Task<KafkaCluster> StartUnflushedAsync()
     {
-        Dictionary<string, string> settings = new() { ["transaction.state.log.num.partitions"] = "1" };
+        Dictionary<string, string> settings = new() { ["transaction.state.log.num.partitions"] = "1", ["barnabas.flush.before.ack"] = "false" };
         var cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { InMemoryDisk = true, Configuration = settings });
-        await cluster.CreateTopicAsync(Topic, 1, ("flush.messages", "1"));
+        await cluster.CreateTopicAsync(Topic, 1);
         return cluster;
     }
 

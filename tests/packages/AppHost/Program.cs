@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Microsoft.Extensions.Configuration;
@@ -23,7 +25,7 @@ if (args is ["service"])
 
 var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true });
 var kafka = builder.AddBarnabas("kafka").WithSetting("num.partitions", "3");
-builder.AddBarnabas("kept").WithSetting("log.dirs", "kept data");
+var kept = builder.AddBarnabas("kept").WithSetting("log.dirs", "kept data");
 builder.AddExecutable("service", Environment.ProcessPath!, ".", "service").WithReference(kafka).WaitFor(kafka);
 
 using var bound = new CancellationTokenSource(TimeSpan.FromMinutes(3));
@@ -39,8 +41,16 @@ await using (var consumer = new KafkaConsumer<string, string>(new() { BootstrapS
     Console.WriteLine($"> read: {(await consumer.PollAsync(TimeSpan.FromSeconds(60)))[0].Value}");
 }
 
+foreach (var resource in new[] { kafka.Resource, kept.Resource })
+{
+    await app.ResourceNotifications.WaitForResourceHealthyAsync(resource.Name, bound.Token);
+    await using var admin = new AdminClient(new() { BootstrapServers = (await resource.ConnectionStringExpression.GetValueAsync(default))! });
+    var broker = ConfigResource.Broker(1);
+    var settings = (await admin.DescribeConfigsAsync([broker])).EnsureSuccess()[broker];
+    Console.WriteLine($"> {resource.Name} flushes: {settings.Find("barnabas.flush.before.ack")?.Value ?? "true"}");
+}
+
 using var http = new HttpClient();
 Console.WriteLine($"> console: {(await http.GetAsync(kafka.Resource.ConsoleEndpoint.Url)).EnsureSuccessStatusCode().Content.Headers.ContentType!.MediaType}");
 Console.WriteLine($"> temporary directories: {Directory.GetDirectories(Path.GetTempPath(), "barnabas-aspire-*").Length}");
-await app.ResourceNotifications.WaitForResourceHealthyAsync("kept", bound.Token);
 await app.StopAsync();

@@ -4,7 +4,7 @@ using Barnabas.Storage;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// Records stay in a log if the flush that <c>flush.messages</c> requires fails, as on a full disk. A change of leader must not make them count as stored.
+/// Records stay in a log if their flush fails, as on a full disk. A change of leader must not make them count as stored.
 /// </summary>
 internal static class Durability
 {

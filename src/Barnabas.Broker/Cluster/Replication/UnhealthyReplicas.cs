@@ -50,8 +50,8 @@ internal sealed class UnhealthyReplicas(PartitionTable table, LogManager logs, D
     private bool IsReplaced(Partition replica) => Find(replica.Id) is { } current && current != replica;
 
     /// <summary>
-    /// While only flushes hang, the log still takes records, and the same load may slow down every broker. So only leaders
-    /// give way, one after the other, as long as enough replicas remain for acks=all.
+    /// While only flushes hang, the same load may slow down every broker. So only leaders give way, one after the other, as long
+    /// as enough replicas remain for acks=all. A follower that waits for its flush stops fetching, so its leader drops it.
     /// </summary>
     private bool ShouldStay(PartitionLog log) =>
         !BlocksMoreThanFlushes(log.Activity)

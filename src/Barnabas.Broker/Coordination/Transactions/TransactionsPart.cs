@@ -64,7 +64,6 @@ internal sealed class TransactionsPart : BackgroundPart
         Gate = new(
             node.Id, Coordinator, _toCoordinators, links.Leaders, image, () => TransactionGateSettings.Of(node.Current.Value), _metrics, node.Threads, node.Time);
         node.Checks.Add("the transactions", new TransactionCheck(node, Coordinator, partitions, peers, image).RunAsync);
-        node.Checks.AddInstant("the flushing of transactions", new FlushCheck(node.Current, partitions, image).Run);
 
         PeerLinks NewLinks() => new(configuration.InterBrokerListenerName, link, Tasks, node.NewRandom());
 

@@ -84,7 +84,9 @@ internal sealed class TopicConfiguration
         RetentionBytes = Get(TopicConfigs.RetentionBytes),
         RetentionMs = Get(TopicConfigs.RetentionMs),
         FileDeleteDelayMs = Get(TopicConfigs.FileDeleteDelayMs),
-        FlushMessages = Get(TopicConfigs.FlushMessages),
+
+        // Whoever has set Kafka's key to a large number wanted more flushes, not fewer.
+        FlushMessages = Get(TopicConfigs.FlushBeforeAck) ? 1 : Get(TopicConfigs.FlushMessages),
         FlushMs = Get(TopicConfigs.FlushMs),
         MaxMessageBytes = Get(TopicConfigs.MaxMessageBytes),
         MaxDecompressedMessageBytes = Get(TopicConfigs.MaxDecompressedMessageBytes),

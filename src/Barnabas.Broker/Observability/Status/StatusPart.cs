@@ -36,6 +36,7 @@ internal sealed class StatusPart : BackgroundPart
         _onsets = new Onsets(node.Time);
         node.Checks.AddInstant("restores", inspection => RestoreCheck.Run(inspection, metadata.Image));
         node.Checks.AddInstant("the rules for topics", inspection => RuleCheck.Run(inspection, metadata, node.Current.Value));
+        node.Checks.AddInstant("the flushing of topics", inspection => UnflushedTopics.Report(inspection, partitions));
         if (metadata is QuorumMetadata quorum)
         {
             node.Checks.AddInstant("the quorum", new QuorumCheck(node.Options, quorum).Run);

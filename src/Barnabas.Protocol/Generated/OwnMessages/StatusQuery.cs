@@ -24,6 +24,8 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
 
     public bool WithRestores { get; set; }
 
+    public bool WithUnflushed { get; set; }
+
     public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
     public static StatusQuery Decode(ReadOnlyMemory<byte> bytes, short version)
@@ -47,6 +49,9 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
                 case 0:
                     WithRestores = reader.ReadBoolean();
                     break;
+                case 1:
+                    WithUnflushed = reader.ReadBoolean();
+                    break;
                 default:
                     (UnknownTaggedFields ??= []).Add(reader.ReadUnknownTag(tag, end));
                     break;
@@ -62,6 +67,8 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
         int tags = UnknownTaggedFields?.Count ?? 0;
         bool hasWithRestores = WithRestores;
         tags += hasWithRestores ? 1 : 0;
+        bool hasWithUnflushed = WithUnflushed;
+        tags += hasWithUnflushed ? 1 : 0;
         writer.WriteUnsignedVarint((uint)tags);
         int unknown = 0;
         if (hasWithRestores)
@@ -69,6 +76,13 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
             unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 0);
             int start = writer.BeginTag(0);
             writer.WriteBoolean(WithRestores);
+            writer.EndTag(start);
+        }
+        if (hasWithUnflushed)
+        {
+            unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 1);
+            int start = writer.BeginTag(1);
+            writer.WriteBoolean(WithUnflushed);
             writer.EndTag(start);
         }
         writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);

@@ -86,13 +86,17 @@ internal static class LogsConfigs
         Theme.Int("log.index.interval.bytes", Medium, ClusterWide).Default(4096).AtLeast(0).ActedOn()
             .Doc("Bytes of log between two entries of the offset index.");
 
+    public static readonly ConfigKey<bool> FlushBeforeAck =
+        Theme.Boolean("barnabas.flush.before.ack", High, ClusterWide).Default(true).Internal().ActedOn()
+            .Doc("Flush each write to disk before it is acknowledged or read. With false, a power failure can lose it.");
+
     public static readonly ConfigKey<long> LogFlushIntervalMessages =
         Theme.Long("log.flush.interval.messages", High, ClusterWide).Default(long.MaxValue).AtLeast(1).ActedOn()
-            .Doc("Number of new records in a partition that triggers a flush to disk.");
+            .Doc("Number of new records in a partition that triggers a flush, if barnabas.flush.before.ack is false.");
 
     public static readonly ConfigKey<long?> LogFlushIntervalMs =
         Theme.Long("log.flush.interval.ms", High, ClusterWide).ActedOn()
-            .Doc("Longest time that a record may stay in memory before it is flushed to disk.");
+            .Doc("Longest time that a record may stay unflushed, if barnabas.flush.before.ack is false.");
 
     public static readonly ConfigKey<long> LogFlushSchedulerIntervalMs =
         Theme.Long("log.flush.scheduler.interval.ms", High).Default(long.MaxValue).ActedOn()

@@ -68,15 +68,20 @@ internal static class TopicConfigs
             .From(LogsConfigs.LogSegmentDeleteDelayMs).ActedOn()
             .Doc("How long a deleted file stays on disk under another name.");
 
+    public static readonly ConfigKey<bool> FlushBeforeAck =
+        Theme.Boolean("barnabas.flush.before.ack", Medium, ClusterWide).Default(true)
+            .From(LogsConfigs.FlushBeforeAck).Internal().ActedOn()
+            .Doc("Flush each write to disk before it is acknowledged or read. With false, a power failure can lose it.");
+
     public static readonly ConfigKey<long> FlushMessages =
         Theme.Long("flush.messages", Medium, ClusterWide).Default(long.MaxValue).AtLeast(1)
             .From(LogsConfigs.LogFlushIntervalMessages).ActedOn()
-            .Doc("Number of new records in a partition that triggers a flush to disk.");
+            .Doc("Number of new records in a partition that triggers a flush, if barnabas.flush.before.ack is false.");
 
     public static readonly ConfigKey<long> FlushMs =
         Theme.Long("flush.ms", Medium, ClusterWide).Default(long.MaxValue).AtLeast(0)
             .From(LogsConfigs.LogFlushIntervalMs).ActedOn()
-            .Doc("Longest time that a record may stay in memory before it is flushed to disk.");
+            .Doc("Longest time that a record may stay unflushed, if barnabas.flush.before.ack is false.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> FollowerReplicationThrottledReplicas =
         Theme.List("follower.replication.throttled.replicas", Medium, ClusterWide).Default("")
