@@ -238,6 +238,9 @@ internal sealed class PartitionLog
     /// </summary>
     public AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches) => _appends.Flushed(_appends.AsFollower(batches));
 
+    /// <summary>Like <see cref="AppendAsFollower(ReadOnlyMemory{byte})"/>, but never flushes.</summary>
+    internal AppendResult AppendUnflushedAsFollower(ReadOnlyMemory<byte> batches) => _appends.AsFollower(batches);
+
     /// <summary>Like <see cref="AppendAsFollower(ReadOnlyMemory{byte})"/>, but only while the log follows the leader of that epoch. Never flushes.</summary>
     internal AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch) => _appends.AsFollower(batches, leaderEpoch);
 

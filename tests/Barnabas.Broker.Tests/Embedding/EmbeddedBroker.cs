@@ -5,6 +5,7 @@ using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Testing;
+using Barnabas.Testing.Disks;
 using Barnabas.Testing.Time;
 
 namespace Barnabas.Broker.Tests.Embedding;
@@ -24,6 +25,8 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
     public string ClusterId => Broker.ClusterId;
 
     public RunningTime Time => _cluster.Time;
+
+    public TestDisk Disk => _cluster.Disk;
 
     public KafkaBroker Broker => _cluster.Broker;
 

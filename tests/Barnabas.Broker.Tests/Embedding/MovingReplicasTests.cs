@@ -53,6 +53,24 @@ public sealed class MovingReplicasTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Move_is_flushed_at_its_end_and_not_after_each_piece()
+    {
+        const int Pieces = 40;
+        string value = new('x', 900_000);
+        for (int i = 0; i < Pieces; i++)
+        {
+            await _broker.ProduceAsync(Topic, value);
+        }
+
+        int before = _broker.Disk.Flushes;
+        Assert.Equal(ErrorCode.None, await MoveAsync(Second));
+        await Wait.UntilAsync(async () => await PlacesAsync() is [(var place, false)] && place == Second);
+
+        Assert.InRange(_broker.Disk.Flushes - before, 1, Pieces / 2);
+        Assert.False(_broker.Broker.Logs.Get(new(Topic, 0))!.Flusher.IsDue);
+    }
+
+    [Fact]
     public async Task Move_that_is_limited_outlives_a_restart_and_can_be_cancelled()
     {
         string value = new('x', 900_000);

@@ -188,6 +188,45 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
+    public async Task Follower_that_catches_up_flushes_only_before_the_fetch_that_could_admit_it_to_the_isr()
+    {
+        FollowedPartition followed = BeginBehind(highWatermark: 6);
+        Assert.Equal((3, 0), (NextFetchOffset(nowMs: 0), _disk.Flushes));
+
+        _disk.Stall();
+        Take(followed, highWatermark: 6, Batch(3, 3));
+        long? whileFlushing = NextFetchOffset(nowMs: 0);
+        _disk.Resume();
+        await followed.Flush;
+
+        Assert.Null(whileFlushing);
+        Assert.Equal((6, false), (NextFetchOffset(nowMs: 1000), _partition.Log.Flusher.IsDue));
+    }
+
+    [Fact]
+    public async Task Follower_that_catches_up_flushes_when_it_has_lost_its_leader()
+    {
+        FollowedPartition followed = BeginBehind(highWatermark: 6);
+
+        _plan.OnFailure();
+
+        Assert.Null(NextFetchOffset(nowMs: 0));
+        await followed.Flush;
+        Assert.Equal(3, NextFetchOffset(nowMs: 1000));
+    }
+
+    [Fact]
+    public async Task Follower_that_is_elected_while_it_catches_up_flushes_its_committed_records()
+    {
+        BeginBehind(highWatermark: 6);
+
+        _partition.Lead(new() { Replicas = [1, 2], Directories = [Guid.Empty, Guid.Empty], Isr = [2], Leader = 2, LeaderEpoch = Epoch + 1, PartitionEpoch = 2 });
+
+        await Poll.UntilAsync("the log is flushed", TimeSpan.FromSeconds(30), () => !_partition.Log.Flusher.IsDue);
+        Assert.NotEqual(0, _disk.Flushes);
+    }
+
+    [Fact]
     public void Old_messages_above_the_high_watermark_give_way_to_those_of_a_new_leader()
     {
         FollowedPartition followed = BeginWithOldMessages();
@@ -344,6 +383,15 @@ public sealed class FollowerLogTests : IDisposable
     {
         Assert.Equal(ErrorCode.None, _partition.AsFollower.Append(Old(0, 5), Epoch, highWatermark: 2, logStart: 0));
         return FollowerLog.Begin(_partition, Epoch);
+    }
+
+    private FollowedPartition BeginBehind(long highWatermark)
+    {
+        _partition.Log.UpdateConfig(new() { FlushMessages = 1 });
+        FollowedPartition followed = FollowerLog.Begin(_partition, Epoch);
+        _plan.Add(followed);
+        Take(followed, highWatermark, Batch(0, 3));
+        return followed;
     }
 
     /// <summary>Leaves the log as a failed flush does.</summary>

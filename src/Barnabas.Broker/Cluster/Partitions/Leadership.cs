@@ -109,7 +109,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
             _leading!.Apply(registration, context.Time.MonotonicMs);
         });
-        FlushInherited();
+        FlushInherited(isNew);
         return isNew;
     }
 
@@ -288,7 +288,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     public void CheckFollowers()
     {
         Change(_ => _awaitsCheck = false, mayShrink: true);
-        FlushInherited();
+        FlushInherited(isNewEpoch: false);
     }
 
     /// <inheritdoc cref="SickFollowers.Sample"/>
@@ -373,13 +373,15 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     }
 
     /// <summary>Records from before this leader epoch may still lack their flush, and no append need come to make up for it.</summary>
-    private void FlushInherited()
+    private void FlushInherited(bool isNewEpoch)
     {
+        // A replica that was catching up has not flushed even its committed records.
+        bool isDue = isNewEpoch && partition.Log.Flusher.IsDue;
         LeaderState? owing;
         long end;
         lock (_gate)
         {
-            (owing, end) = (_leading?.End < _inheritedEnd ? _leading : null, _inheritedEnd);
+            (owing, end) = (isDue || _leading?.End < _inheritedEnd ? _leading : null, _inheritedEnd);
         }
 
         if (owing is not null)

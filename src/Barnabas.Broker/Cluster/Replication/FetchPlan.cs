@@ -193,6 +193,12 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     {
         _sessionEpoch = FirstEpoch;
         ForgetSession();
+
+        // A leader that has restarted may have a lower high watermark.
+        foreach (var partition in _partitions.Values)
+        {
+            partition.BehindAt = null;
+        }
     }
 
     private static int NextEpoch(int epoch) => epoch == int.MaxValue ? 1 : epoch + 1;

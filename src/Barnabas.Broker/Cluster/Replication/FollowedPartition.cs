@@ -47,6 +47,12 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>The latest flush of its log that the fetcher has started.</summary>
     public Task Flush { get; set; } = Task.CompletedTask;
 
+    /// <summary>
+    /// The log's end after the latest append, if that was below the leader's high watermark. A fetch from there neither commits
+    /// records nor admits the replica to the ISR, so it needs no flush.
+    /// </summary>
+    public long? BehindAt { get; set; }
+
     /// <summary>The latest step towards skipping the leader's remote records, or null.</summary>
     public RemoteLookup? Lookup { get; set; }
 

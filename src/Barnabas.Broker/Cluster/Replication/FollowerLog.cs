@@ -74,6 +74,8 @@ internal static class FollowerLog
         var error = Append(partition, followed, records, data);
         if (error != ErrorCode.CorruptMessage)
         {
+            long end = partition.Log.LogEndOffset;
+            followed.BehindAt = error == ErrorCode.None && end < data.HighWatermark ? end : null;
             return error;
         }
 
@@ -135,7 +137,7 @@ internal static class FollowerLog
     /// <summary>Starts a flush in the background if one is due and none is running. Returns whether one is due.</summary>
     public static bool FlushIfDue(Partition partition, FollowedPartition followed)
     {
-        bool isDue = partition.Log.Flusher.IsDue;
+        bool isDue = partition.Log.Flusher.IsDue && followed.BehindAt != partition.Log.LogEndOffset;
         if (isDue && followed.Flush.IsCompleted)
         {
             followed.Flush = partition.AsFollower.FlushAsync();

@@ -52,7 +52,8 @@ internal static class LogCopy
                 return Next(from, to, maxBytes);
             }
 
-            AppendResult appended = error == ErrorCode.None ? to.AppendAsFollower(batches) : AppendResult.Failed(error, "");
+            // The copy counts only when it takes over, and is flushed then.
+            AppendResult appended = error == ErrorCode.None ? to.AppendUnflushedAsFollower(batches) : AppendResult.Failed(error, "");
             return (appended.ErrorCode, appended.SizeInBytes);
         }
     }
