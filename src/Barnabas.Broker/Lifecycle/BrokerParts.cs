@@ -134,13 +134,14 @@ internal sealed class BrokerParts
         }
 
         parts.Add(new MembershipPart(node, metadata, following, storage, replication, _clients));
+        ModeChecks checks = isKRaft ? ChecksOfKRaft(setup, storage, metadata, replication) : ModeChecks.None;
+        var maintenance = new MaintenancePart(node, checks, storage, metadata, replication);
         if (isBroker)
         {
-            parts.Add(new SicknessPart(node, metadata, replication, _clients, context.Watch));
+            parts.Add(new SicknessPart(node, metadata, replication, _clients, context.Watch) { IsCompacting = () => maintenance.IsCompacting });
         }
 
-        ModeChecks checks = isKRaft ? ChecksOfKRaft(setup, storage, metadata, replication) : ModeChecks.None;
-        parts.Add(new MaintenancePart(node, checks, storage, metadata, replication));
+        parts.Add(maintenance);
         TieringPart? tiering = null;
         if (remote is not null && metadata.Source is QuorumMetadata quorum)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Sickness;
 using Barnabas.Metadata.Control.Cluster;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
@@ -62,6 +63,27 @@ public sealed class SickBrokersTests
 
         Run(1, Well, Well, Well);
         Assert.Equal(leftMs, Assert.Single(_brokers.All).ProbationLeftMs);
+    }
+
+    [Theory]
+    [InlineData(150, 5, false, true)]
+    [InlineData(150, 150, false, false)]
+    [InlineData(150, 60, false, false)]
+    [InlineData(30, 1, false, false)]
+    [InlineData(400, 5, true, false)]
+    [InlineData(2000, 5, true, true)]
+    public void Slow_flushes_make_a_broker_sick_unless_the_others_are_slow_too_or_it_compacts(
+        int ownMs, int othersMs, bool isCompacting, bool isSick)
+    {
+        var signs = new VitalSigns(heartbeatIntervalMs: 500);
+        Vitals other = Well with { FlushMs = othersMs };
+
+        for (int second = 0; second < 12; second++)
+        {
+            Run(1, other, other, signs.Sample(_now, signs.WaitMs, writeMs: 0, ownMs, isCompacting));
+        }
+
+        Assert.Equal(isSick ? [(3, Symptom.SlowFlushes)] : [], _brokers.All.Select(static sick => (sick.Id, sick.Symptom)));
     }
 
     [Fact]

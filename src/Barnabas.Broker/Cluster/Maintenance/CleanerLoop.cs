@@ -23,6 +23,8 @@ internal sealed class CleanerLoop(LogManager logs, TombstoneHolds holds, Current
     /// <summary>The threads that are compacting a log, or looking for one.</summary>
     private int _busy;
 
+    public bool IsBusy => Volatile.Read(ref _busy) > 0;
+
     /// <summary>Each disk that hangs may hold all the threads. Further ones skip its logs.</summary>
     private int AllowedThreads =>
         configuration.Value.LogCleanerThreads * (1 + logs.Directories.Count(static directory => directory.IsOverdue));

@@ -21,6 +21,7 @@ internal sealed class MaintenancePart : BackgroundPart
     private readonly OfflineReplicas _offline;
     private readonly ControllerContact _contact;
     private readonly TombstoneHolds _holds;
+    private readonly CleanerLoop _cleaner;
 
     public MaintenancePart(NodeContext node, ModeChecks mode, StoragePart storage, MetadataPart metadata, ReplicationPart replication)
         : base(node.NewTasks(node.Logging.CreateLogger(BrokerLog.Name)))
@@ -33,8 +34,11 @@ internal sealed class MaintenancePart : BackgroundPart
         _offline = new(replication.Partitions, storage.Logs, metadata.Source, mode.CheckElections);
         _contact = new(() => metadata.Source.Heartbeats, TimeSpan.FromMilliseconds(node.Configuration.BrokerSessionTimeoutMs), node.Time);
         _holds = new(replication.Partitions, storage.Logs, metadata.Image, () => _contact.IsRecent);
+        _cleaner = new CleanerLoop(storage.Logs, _holds, node.Current, Tasks);
         node.Checks.AddInstant("retention", Report);
     }
+
+    public bool IsCompacting => _cleaner.IsBusy;
 
     public override void DeclareMetrics(Instruments instruments)
     {
@@ -58,7 +62,7 @@ internal sealed class MaintenancePart : BackgroundPart
 
         if (_node.Configuration.LogCleanerEnable)
         {
-            new CleanerLoop(_storage.Logs, _holds, _node.Current, Tasks).Start();
+            _cleaner.Start();
         }
 
         return Task.CompletedTask;

@@ -51,6 +51,8 @@ internal sealed class SicknessPart : BackgroundPart
         }
     }
 
+    public required Func<bool> IsCompacting { get; init; }
+
     /// <summary>With fewer brokers, no partition has a replica to spare.</summary>
     private bool IsActive => _node.Current.Value.Get(ReplicationConfigs.SickBrokersBypassEnable)
         && _metadata.Image().Cluster.Brokers.Count > SpareReplicas.MinRemaining;
@@ -107,7 +109,7 @@ internal sealed class SicknessPart : BackgroundPart
             flushMs = Longer(flushMs, disk.FlushPace.TakeSample());
         }
 
-        return signs.Sample(nowMs, waitedMs, writeMs, flushMs);
+        return signs.Sample(nowMs, waitedMs, writeMs, flushMs, IsCompacting());
     }
 
     /// <summary>By then the disk's replicas are withdrawn, and the broker's other disks can serve again.</summary>

@@ -1,3 +1,4 @@
+using Barnabas.Metadata.Control.Cluster;
 using Barnabas.Metadata.Sickness;
 
 namespace Barnabas.Broker.Sickness;
@@ -20,8 +21,10 @@ internal sealed class VitalSigns(int heartbeatIntervalMs)
     public bool WasPaused { get; private set; }
 
     /// <summary>Takes a sample: how long the wait has really lasted, and the duration of a write and a flush, if there were any.</summary>
-    public Vitals Sample(long nowMs, long waitedMs, long? writeMs, long? flushMs)
+    public Vitals Sample(long nowMs, long waitedMs, long? writeMs, long? flushMs, bool isCompacting = false)
     {
+        // Compaction can keep a healthy disk busy for seconds, so only a flush that hangs says something meanwhile.
+        flushMs = isCompacting && flushMs < SickBrokers.HungMs ? null : flushMs;
         long pauseMs = Math.Max(waitedMs - WaitMs, 0);
         WasPaused = pauseMs >= WaitsMs[0];
         _turn = (_turn + 1) % WaitsMs.Length;

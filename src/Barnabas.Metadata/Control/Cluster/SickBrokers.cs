@@ -28,7 +28,7 @@ internal sealed class SickBrokers(BrokerSessions sessions)
     [
         (Symptom.Starved, 50, static vitals => vitals.PauseMs),
         (Symptom.SlowWrites, 50, static vitals => vitals.WriteMs),
-        (Symptom.SlowFlushes, 200, static vitals => vitals.FlushMs),
+        (Symptom.SlowFlushes, 50, static vitals => vitals.FlushMs),
     ];
 
     private readonly SortedDictionary<int, Chart> _charts = [];
