@@ -25,6 +25,10 @@ public static class ScenarioCatalog
         new WholeReplicatedProduce(),
         new WholeGroupRequest(commits: false),
         new WholeGroupRequest(commits: true),
+        new WholeProduce { IsUnflushed = true },
+        new WholeProduceAndFetch { IsUnflushed = true },
+        new WholeReplicatedProduce { IsUnflushed = true },
+        new WholeGroupRequest(commits: true) { IsUnflushed = true },
         new AllMetadata(),
         new Scrape(),
     ];

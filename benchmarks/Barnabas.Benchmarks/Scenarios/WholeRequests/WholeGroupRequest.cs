@@ -15,7 +15,7 @@ internal sealed class WholeGroupRequest(bool commits) : WholeRequest
     private Memory<byte> _offsetField;
     private long _offset;
 
-    public override string Name => commits ? "whole-offset-commit" : "whole-heartbeat";
+    protected override string Kind => commits ? "whole-offset-commit" : "whole-heartbeat";
 
     public override void Run()
     {

@@ -7,7 +7,7 @@ internal class WholeProduce : WholeRequest
 {
     private PreparedRequest _produce = null!;
 
-    public override string Name => "whole-produce";
+    protected override string Kind => "whole-produce";
 
     public override void Run() => _produce.Call();
 

@@ -12,7 +12,7 @@ internal sealed class WholeProduceAndFetch : WholeProduce
     private Memory<byte> _offsetField;
     private long _offset;
 
-    public override string Name => "whole-produce-and-fetch";
+    protected override string Kind => "whole-produce-and-fetch";
 
     public override void Run()
     {

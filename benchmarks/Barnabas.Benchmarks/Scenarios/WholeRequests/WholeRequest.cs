@@ -11,12 +11,17 @@ internal abstract class WholeRequest : IScenario
     private readonly List<PreparedRequest> _requests = [];
     private string _address = "";
 
-    public abstract string Name { get; }
+    public string Name => IsUnflushed ? $"{Kind}-unflushed" : Kind;
+
+    /// <summary>Whether the brokers opt out of the flush before the acknowledgement.</summary>
+    public bool IsUnflushed { get; init; }
 
     /// <summary>Enough to make the broker's work in the background a small part.</summary>
     public int Repetitions => 8000;
 
     public bool UsesOtherThreads => true;
+
+    protected abstract string Kind { get; }
 
     /// <summary>Each of them has a replica of the partition, and the requests go to its leader.</summary>
     protected virtual int Brokers => 1;
@@ -25,7 +30,8 @@ internal abstract class WholeRequest : IScenario
 
     public void SetUp() => Task.Run(async () =>
     {
-        Cluster = await KafkaCluster.StartAsync(Brokers);
+        Dictionary<string, string> settings = IsUnflushed ? new() { ["barnabas.flush.before.ack"] = "false" } : [];
+        Cluster = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = Brokers, Configuration = settings });
         await Cluster.CreateTopicAsync(Topic, 1);
         var leader = (await Cluster.Admin.DescribeTopicsAsync([Topic]))[Topic].Value.Partitions[0].Leader!;
         _address = $"{leader.Host}:{leader.Port}";
