@@ -70,6 +70,7 @@ internal sealed class LogClosing(LogState state, LogFlusher flusher, LogCompacti
         {
             state.Producers.AdvanceMapEndOffset(state.LogEndOffset);
             mustSync |= state.Snapshots.Take(state.Producers);
+            state.Notes.Remove(static note => note.Kind == NoteKind.Journal);
             foreach (LogSegment segment in state.Segments.All)
             {
                 segment.Complete();

@@ -90,8 +90,11 @@ internal sealed class PartitionLog
     /// <summary>The offset that the next record gets.</summary>
     public long LogEndOffset => _state.LogEndOffset;
 
-    /// <summary>Every record below this offset is known to be on the disk.</summary>
+    /// <summary>Every record below this offset is known to be on the disk, in its segment.</summary>
     public long RecoveryPoint => _state.RecoveryPoint;
+
+    /// <summary>Every record below this offset survives a power cut, in its segment or in the journal.</summary>
+    internal long DurableEnd => _state.DurableEnd;
 
     /// <inheritdoc cref="LogNotes.VoidAbove"/>
     internal long? VoidAbove => _state.Notes.VoidAbove;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Barnabas.Memory;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
@@ -82,6 +83,8 @@ internal sealed record StorageContext
 
     /// <summary>How many appended bytes make a log save a resume point at once.</summary>
     internal long ResumePointBytes { get; init; } = DefaultResumePointBytes;
+
+    internal JournalOptions Journal { get; init; } = JournalOptions.Default;
 
     /// <summary>How many partition files are kept open at a time, for all logs together. A broker can have more partitions than that.</summary>
     public int MaxOpenFiles { get; init; } = OpenFileLimit.Share;
@@ -175,6 +178,9 @@ internal sealed record StorageContext
             return _random.NextInt64(maxMs);
         }
     }
+
+    /// <summary>A journal holds the bytes of producers, who could imitate its rounds if they knew its ids.</summary>
+    internal Guid NewJournalId() => Journal.HasSeededIds ? NewId() : new Guid(RandomNumberGenerator.GetBytes(16));
 
     internal Guid NewId()
     {

@@ -132,6 +132,20 @@ internal static partial class StorageLog
             + "like a power failure: {Reason}")]
     public static partial void EndsNotRemembered(ILogger logger, string reason);
 
+    [LoggerMessage(Level = LogLevel.Information, Message = "Replayed the journal of {Directory}: {Bytes} bytes into {Segments} segments")]
+    public static partial void JournalReplayed(ILogger logger, string directory, long bytes, int segments);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "The journal file {Path} is damaged, so up to {Count} logs may lack acknowledged records. Those with other replicas "
+            + "get the records from there. Check the disk. The file is kept, and can be deleted")]
+    public static partial void JournalDamaged(ILogger logger, string path, int count);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The journal of {Directory} cannot be written for now, so each log is flushed by itself, which is slower: {Reason}")]
+    public static partial void JournalPaused(ILogger logger, string directory, string reason);
+
     [LoggerMessage(Message = "{Partition}{Text}")]
     public static partial void Event(ILogger logger, LogLevel level, Exception? failure, TopicPartition partition, string text);
 }

@@ -1,5 +1,6 @@
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Journaling;
 using Barnabas.Storage.Management;
 
 namespace Barnabas.Storage.Directories;
@@ -37,6 +38,7 @@ internal sealed class LogDirectory
         Threads = context.NewSyncThreads(context);
         Checkpoints = new DirectoryCheckpoints(DirectoryPath, Syncer, context);
         Room = new DirectorySpace(context.Disk, DirectoryPath);
+        Journal = new Journal(DirectoryPath, Syncer, Threads, context);
     }
 
     public string DirectoryPath { get; }
@@ -68,6 +70,8 @@ internal sealed class LogDirectory
     internal DirectoryCheckpoints Checkpoints { get; }
 
     internal DirectorySpace Room { get; }
+
+    internal Journal Journal { get; }
 
     /// <summary>Saves the resume points of logs that grow slowly.</summary>
     internal WorkQueue DuePoints { get; } = new();
@@ -140,6 +144,7 @@ internal sealed class LogDirectory
 
     internal void Leave()
     {
+        Journal.Close();
         _lock?.Dispose();
         _lock = null;
     }

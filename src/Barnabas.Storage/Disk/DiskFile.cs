@@ -34,6 +34,8 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IDiskFile
 
     public void Flush() => SystemSync.File(handle, path);
 
+    public void FlushData() => SystemSync.File(handle, path, isDataOnly: true);
+
     public bool IsCached(long position, int length) => PageCache.Holds(handle, position) && PageCache.Holds(handle, position + length - 1);
 
     public void StartReading(long position, long length) => PageCache.StartReading(handle, position, length);

@@ -17,25 +17,31 @@ internal sealed class DiskThreads(Threads threads, string name, Func<int> limit)
     /// <inheritdoc cref="Threads.Share{T}(Task{T})"/>
     public Task<T> Share<T>(Task<T> task) => threads.Share(task);
 
+    /// <summary>Runs work on one of the threads. The work must catch its exceptions.</summary>
+    public void Post(Action work) => _post(work);
+
     /// <summary>Runs work on one of the threads. Code that awaits the result continues on that thread too, so it must not take long.</summary>
     public Task<T> Run<T>(Func<T> work)
     {
         var done = new TaskCompletionSource<T>();
-        _post(() =>
-        {
-            T result;
-            try
-            {
-                result = work();
-            }
-            catch (Exception exception)
-            {
-                done.SetException(exception);
-                return;
-            }
-
-            done.SetResult(result);
-        });
+        Complete(done, work);
         return done.Task;
     }
+
+    /// <summary>Like <see cref="Run"/>, for a task that exists already.</summary>
+    public void Complete<T>(TaskCompletionSource<T> done, Func<T> work) => _post(() =>
+    {
+        T result;
+        try
+        {
+            result = work();
+        }
+        catch (Exception exception)
+        {
+            done.SetException(exception);
+            return;
+        }
+
+        done.SetResult(result);
+    });
 }

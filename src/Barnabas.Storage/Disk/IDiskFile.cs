@@ -24,6 +24,11 @@ internal interface IDiskFile : IDisposable
     /// <summary>Flushes the file to the disk (fsync). After a failure the unsynced bytes may be lost, so it must not be retried.</summary>
     void Flush();
 
+    /// <summary>Like <see cref="Flush"/>, but may leave out the file's times (fdatasync), which saves an overwrite a second write.</summary>
+#pragma warning disable RS0030 // Passes on what the syncer asks for.
+    void FlushData() => Flush();
+#pragma warning restore RS0030
+
     /// <summary>
     /// Whether a range of about a megabyte can be read without waiting for the disk. Checks only the two ends, because files are read ahead from front to back
     /// and their oldest pages leave the cache first. True if the system cannot tell.

@@ -24,6 +24,8 @@ internal sealed class LogSyncer(IDisk disk, string directory)
 #pragma warning disable RS0030
     public void Sync(IDiskFile file, string path) => Run(path, file.Flush);
 
+    public void SyncData(IDiskFile file, string path) => Run(path, file.FlushData);
+
     public void SyncDirectory(string path) => Run(path, () => disk.SyncDirectory(path));
 #pragma warning restore RS0030
 

@@ -18,7 +18,7 @@ internal static partial class SystemSync
     private const int LinuxNotSupported = 95;
 
     /// <exception cref="SyncFailedException">The system reported an error.</exception>
-    public static void File(SafeFileHandle file, string path)
+    public static void File(SafeFileHandle file, string path, bool isDataOnly = false)
     {
         if (OperatingSystem.IsWindows())
         {
@@ -31,7 +31,8 @@ internal static partial class SystemSync
         {
             file.DangerousAddRef(ref isHeld);
             int descriptor = (int)file.DangerousGetHandle();
-            ThrowIfFailed(OperatingSystem.IsMacOS() ? SyncOnMac(descriptor) : ErrorOf(Fsync, descriptor), path);
+            Func<int, int> sync = isDataOnly && OperatingSystem.IsLinux() ? Fdatasync : Fsync;
+            ThrowIfFailed(OperatingSystem.IsMacOS() ? SyncOnMac(descriptor) : ErrorOf(sync, descriptor), path);
         }
         finally
         {
@@ -119,6 +120,9 @@ internal static partial class SystemSync
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int Fsync(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    private static partial int Fdatasync(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Fcntl(int descriptor, int command);

@@ -214,6 +214,8 @@ internal sealed class LogLoader
             _disk.DeleteFile(Path.Combine(_directory, name));
         }
 
+        // The journal has been replayed and deleted.
+        _notes.Remove(static note => note.Kind == NoteKind.Journal);
         RemoveOutdatedPoints();
         if (_notes.Announcement is { } change)
         {

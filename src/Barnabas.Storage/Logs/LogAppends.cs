@@ -314,9 +314,9 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// </summary>
     private AppendResult WithFlushDue(in AppendResult result)
     {
-        long recoveryPoint = state.RecoveryPoint;
+        long durable = state.DurableEnd;
         long end = result.IsDuplicate ? state.LogEndOffset : result.LastOffset + 1;
-        return result.ErrorCode == ErrorCode.None && result.LastOffset >= recoveryPoint && end - recoveryPoint >= state.Config.FlushMessages
+        return result.ErrorCode == ErrorCode.None && result.LastOffset >= durable && end - durable >= state.Config.FlushMessages
             ? result with { IsFlushDue = true }
             : result;
     }

@@ -2,6 +2,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
+using Barnabas.Storage.Journaling;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
@@ -17,10 +18,13 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     private readonly SyncThreads _threads = state.Home?.Threads ?? state.Context.NewSyncThreads(state.Context);
     private readonly WritePace _pace = state.Context.Watch.Of(state.Directory).FlushPace;
     private readonly Lock _sharing = new();
-    private Task<ErrorCode>? _shared;
+    private TaskCompletionSource<ErrorCode>? _shared;
+
+    /// <summary>Null until a caller has waited for a flush.</summary>
+    private volatile JournaledLog? _journaled;
     private long _lastFlush = state.Context.Uptime;
     private int _isPosted;
-    private bool _stopped;
+    private volatile bool _stopped;
 
     /// <summary>Guarded by the append lock. True at first, because a killed process may have left changes unsynced.</summary>
     private bool _haveNamesChanged = true;
@@ -38,10 +42,13 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     private long _closedEnd = isAsClosed || state.LogEndOffset == 0 ? state.LogEndOffset : Nothing;
 
     /// <summary>Whether a flush has to come next, to finish a cut or because <c>flush.messages</c> requires it.</summary>
-    public bool IsDue => state.Notes.BlockAppends || state.LogEndOffset - state.RecoveryPoint >= Math.Max(state.Config.FlushMessages, 1);
+    public bool IsDue => state.Notes.BlockAppends || state.LogEndOffset - state.DurableEnd >= Math.Max(state.Config.FlushMessages, 1);
 
     /// <summary>Whether some work has failed, or was left by the load. <see cref="Post"/> makes up for it.</summary>
     public bool IsBehind => Volatile.Read(ref _owed) != Nothing;
+
+    /// <inheritdoc cref="Stop"/>
+    public bool IsStopped => _stopped;
 
     public bool HasWork => IsBehind || !state.Identity.IsDurable;
 
@@ -134,36 +141,56 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
     /// <summary>Flushes if <c>flush.ms</c> has passed since the last flush.</summary>
     public ErrorCode FlushIfDueAt(long uptime) =>
-        uptime - Volatile.Read(ref _lastFlush) >= state.Config.FlushMs && state.RecoveryPoint < state.LogEndOffset
+        uptime - Volatile.Read(ref _lastFlush) >= state.Config.FlushMs && state.DurableEnd < state.LogEndOffset
             ? Flush(state.LogEndOffset)
             : ErrorCode.None;
 
-    /// <summary>Flushes everything appended so far on a thread that may wait for the disk. All callers share one flush until it begins.</summary>
+    /// <summary>
+    /// Makes everything appended so far durable, on a thread that may wait for the disk, and through the journal if that is
+    /// cheaper. All callers share one flush until it begins.
+    /// </summary>
     public Task<ErrorCode> FlushAsync()
     {
         lock (_sharing)
         {
-            _shared ??= _threads.Flushes.Run(() =>
+            if (_shared is not { } flush)
             {
-                lock (state.SyncLock)
+                _shared = flush = new();
+                _journaled ??= state.Home is { } home ? new JournaledLog(state, this, home.Journal) : null;
+                if (_journaled?.TryQueue(flush) != true)
                 {
-                    lock (_sharing)
-                    {
-                        _shared = null;
-                    }
-
-                    long began = _pace.Begin();
-                    try
-                    {
-                        return FlushUpTo(state.LogEndOffset);
-                    }
-                    finally
-                    {
-                        _pace.End(began);
-                    }
+                    FlushAlone(flush);
                 }
-            });
-            return _threads.Flushes.Share(_shared);
+            }
+
+            return _threads.Flushes.Share(flush.Task);
+        }
+    }
+
+    /// <inheritdoc cref="IJournaledLog.FlushAlone"/>
+    public void FlushAlone(TaskCompletionSource<ErrorCode> flush) => _threads.Flushes.Complete(flush, () =>
+    {
+        lock (state.SyncLock)
+        {
+            EndSharing(flush);
+            long began = _pace.Begin();
+            try
+            {
+                return FlushUpTo(state.LogEndOffset);
+            }
+            finally
+            {
+                _pace.End(began);
+            }
+        }
+    });
+
+    /// <inheritdoc cref="IJournaledLog.BeginFlush"/>
+    public void EndSharing(TaskCompletionSource<ErrorCode> flush)
+    {
+        lock (_sharing)
+        {
+            _shared = _shared == flush ? null : _shared;
         }
     }
 
@@ -294,8 +321,10 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         return TrySave(epochs, truncations) && TryUnlessTruncated(truncations, () => state.Segments.Active.Create(0));
     }
 
+    /// <summary>The journal's note goes first, so that the cut is still announced whenever a start replays the removed records.</summary>
     private void Conclude(LogNote announcement)
     {
+        state.Notes.Remove(note => note.Kind == NoteKind.Journal && note.Offset >= state.Segments.Active.BaseOffset);
         state.Notes.Replace(announcement, announcement with { Kind = NoteKind.Void });
         _haveNamesChanged = true;
     }
@@ -305,6 +334,9 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     {
         SegmentSet segments;
         EpochEntry[]? epochs;
+        JournalMark? synced;
+        JournaledLog? journaled = _journaled;
+        Guid noteId;
         int truncations = _truncations.Finished;
         state.Identity.Sync(state.Syncer);
         lock (state.AppendLock)
@@ -324,9 +356,11 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
             _hasRegainedEpochs = false;
             epochs = state.Epochs.Unsaved(state.LogEndOffset);
+            synced = offset > Math.Max(state.RecoveryPoint, segments.Active.BaseOffset) ? state.Mark() : null;
+            noteId = synced is not null && journaled is not null ? journaled.Note(synced.Segment) : Guid.Empty;
         }
 
-        if (!TrySyncFiles(segments, offset, truncations) || !TrySave(epochs, truncations)
+        if (!TrySyncFiles(segments, hasNewRecords: synced is not null, truncations) || !TrySave(epochs, truncations)
             || !TryUnlessTruncated(truncations, () => _haveNamesChanged |= state.Notes.Remove(IsObsoleteVoid)))
         {
             return false;
@@ -338,9 +372,14 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         {
             // First, because it can fail, and compaction may change the size of a sealed segment.
             state.Notes.Remove(note => note.Kind == NoteKind.After && note.Offset <= segments.Active.BaseOffset);
+            state.Notes.Remove(note => note.Kind == NoteKind.Journal && note.Offset < segments.Active.BaseOffset);
             _truncations.Saved = truncations;
             state.RecoveryPoint = Math.Max(state.RecoveryPoint, offset);
             state.Sealed = segments.Active.BaseOffset;
+            if (synced is not null)
+            {
+                journaled?.OnSynced(synced, noteId);
+            }
         });
     }
 
@@ -349,7 +388,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         note.Kind == NoteKind.Void && state.Home?.Checkpoints.HasEntryAbove(state.TopicPartition, note.Offset) != true;
 
     /// <summary>The indexes of the active segment need no sync, because a start after a crash rebuilds them.</summary>
-    private bool TrySyncFiles(SegmentSet segments, long offset, int truncations)
+    private bool TrySyncFiles(SegmentSet segments, bool hasNewRecords, int truncations)
     {
         for (int i = Math.Max(segments.Floor(state.Sealed), 0); i + 1 < segments.Count; i++)
         {
@@ -361,7 +400,7 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
             state.Snapshots.Sync(state.Syncer, segments[i + 1].BaseOffset);
         }
 
-        if (offset > Math.Max(state.RecoveryPoint, segments.Active.BaseOffset))
+        if (hasNewRecords)
         {
             segments.Active.Sync(state.Syncer, indexes: false);
         }

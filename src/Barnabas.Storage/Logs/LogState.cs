@@ -6,6 +6,7 @@ using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Epochs;
+using Barnabas.Storage.Journaling;
 using Barnabas.Storage.Loading;
 using Barnabas.Storage.Producers;
 using Barnabas.Storage.Records;
@@ -173,6 +174,16 @@ internal sealed class LogState
         set => Volatile.Write(ref _recoveryPoint, value);
     }
 
+    /// <summary>The end of the log at its last entry in the journal, or a lower offset.</summary>
+    public long JournaledEnd
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <inheritdoc cref="PartitionLog.DurableEnd"/>
+    public long DurableEnd => Math.Max(RecoveryPoint, JournaledEnd);
+
     public long HighWatermark
     {
         get => Volatile.Read(ref _highWatermark);
@@ -239,6 +250,9 @@ internal sealed class LogState
 
     /// <summary>Whether segments may be rolled, compacted and deleted.</summary>
     public bool IsWritable => Phase is LogPhase.Open or LogPhase.Full;
+
+    /// <summary>Called under the append lock.</summary>
+    public JournalMark Mark() => new(Segments.Active, Segments.Active.Size, LogEndOffset, Truncations);
 
     /// <summary>Called under the append lock, and followed by <see cref="NoteStart"/>.</summary>
     public void MoveStartsTo(long start, long localStart)

@@ -247,6 +247,9 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
         DeleteFrom(state.Segments, 0);
         state.Notes.Remove(static other =>
             other.Kind is NoteKind.After or NoteKind.Flushed or NoteKind.Hole or NoteKind.Chain or NoteKind.Unchecked or NoteKind.Gap);
+
+        // Before the next segment, which may get the same name.
+        state.Notes.Remove(static other => other.Kind == NoteKind.Journal);
         state.Snapshots.DeleteAll();
         state.Epochs.Delete();
         state.Segments = SegmentSet.Empty.With(state.NewSegment(end));
@@ -293,6 +296,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
         state.MoveStartsTo(start, localStart);
         state.Sealed = Math.Min(state.Sealed, state.Segments.Active.BaseOffset);
         state.RecoveryPoint = Math.Min(state.RecoveryPoint, end);
+        state.JournaledEnd = Math.Min(state.JournaledEnd, end);
         state.HighWatermark = Math.Min(state.HighWatermark, end);
         state.CleanedUpTo = Math.Min(state.CleanedUpTo, end);
         state.Epochs.TruncateFromEnd(end);

@@ -25,6 +25,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
         var partitions = new List<(TopicPartition Partition, string Name)>();
         List<string> strays = [];
         string[] names = [.. context.Disk.Directories(directory.DirectoryPath)];
+        new JournalReplay(directory, context).Run(names, options.RecoveryThreadsPerDirectory);
         foreach (string name in names)
         {
             if (name.EndsWith(PartitionDirectoryName.Deleted, StringComparison.Ordinal))

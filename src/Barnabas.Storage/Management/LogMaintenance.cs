@@ -53,6 +53,7 @@ internal sealed class LogMaintenance(
         bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime);
         bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
         Try("Checking the free space", directory.Room.Check);
+        Try("Preparing the journal", directory.Journal.Tend);
         Try("Comparing the kept logs of moves", () => manager.Moving.Kept.DeleteUnneededIn(directory.DirectoryPath));
 
         if (retention)

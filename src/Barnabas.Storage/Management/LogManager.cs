@@ -292,6 +292,7 @@ internal sealed class LogManager : IDisposable
             // Apache Kafka knows no marker of a deferred removal.
             Removals.Close(directory);
             Guarded(directory, () => Removals.Retry(directory));
+            Guarded(directory, directory.Journal.Delete);
             Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
         }
 

@@ -19,6 +19,7 @@ internal readonly record struct LogNote(
     private const string EmptiedPrefix = "emptied-";
     private const string ResumePrefix = "resume-";
     private const string GapPrefix = "gap-";
+    private const string JournalPrefix = "journal-";
 
     public string FileName => Kind switch
     {
@@ -29,6 +30,7 @@ internal readonly record struct LogNote(
         NoteKind.Chain => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{ChainPrefix}{From}-{Bytes}")),
         NoteKind.Resume => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{ResumePrefix}{From}-{Bytes}")),
         NoteKind.Gap => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{GapPrefix}{From}-{Bytes}")),
+        NoteKind.Journal => LogFileNames.Of(Offset, $".{JournalPrefix}{Id:N}"),
         NoteKind.Unchecked => LogFileNames.Of(Offset, IsSuspect ? ".suspect" : ".unchecked"),
         NoteKind.Cut => LogFileNames.Of(Offset, ".cut"),
         NoteKind.Reset => LogFileNames.Of(Offset, ".reset"),
@@ -118,6 +120,11 @@ internal readonly record struct LogNote(
         if (fact.StartsWith(GapPrefix, StringComparison.Ordinal))
         {
             return PairIn(fact) is var (from, size) ? new LogNote(NoteKind.Gap, offset, size, From: from) : null;
+        }
+
+        if (fact.StartsWith(JournalPrefix, StringComparison.Ordinal))
+        {
+            return Guid.TryParseExact(fact[JournalPrefix.Length..], "N", out Guid id) ? new LogNote(NoteKind.Journal, offset, Id: id) : null;
         }
 
         bool isDropped = fact.StartsWith(DroppedPrefix, StringComparison.Ordinal);

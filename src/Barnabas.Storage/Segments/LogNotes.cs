@@ -72,6 +72,8 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
         return null;
     }
 
+    public bool IsOnDisk(LogNote note) => disk.FileExists(PathOf(note));
+
     /// <summary>Returns the size of the segment before this one, or null if that is sealed or was written by other software.</summary>
     public long? BytesBefore(long baseOffset) => Find(note => note.Kind == NoteKind.After && note.Offset == baseOffset)?.Bytes;
 

@@ -74,4 +74,7 @@ internal enum NoteKind
 
     /// <summary><c>N.moved.deleted</c>: this log has replaced its original while the broker led in epoch N. The metadata may not have that move.</summary>
     Moved,
+
+    /// <summary><c>N.journal-ID.deleted</c>: the journal's entries with this id belong in segment N.</summary>
+    Journal,
 }

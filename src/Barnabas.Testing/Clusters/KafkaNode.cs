@@ -1,6 +1,7 @@
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Testing.Clusters;
 using Barnabas.Testing.Disks;
@@ -128,6 +129,7 @@ public sealed class KafkaNode
             Time = _time,
             Threads = _options.Threads,
             Disk = Disk,
+            Journal = JournalOptions.Off,
             HostMemory = _memory,
             ObjectStore = _options.ObjectStore,
             Bind = _ports.Bind,

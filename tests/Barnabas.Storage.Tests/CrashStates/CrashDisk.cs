@@ -93,7 +93,8 @@ internal sealed class CrashDisk(DiskState state) : InodeDisk([.. state.Inodes])
         }
 
         bool isFull = _fault.Kind == FaultKind.NoSpace && Steps.Count >= _fault.Step;
-        return isFull && step.NeedsSpace ? new IOException("No space left on device", NoSpace) : null;
+        bool isRefused = _fault.Kind == FaultKind.NoSpaceOnce && Steps.Count == _fault.Step;
+        return isRefused || (isFull && step.NeedsSpace) ? new IOException("No space left on device", NoSpace) : null;
     }
 
     private void Replace(int number, Inode inode)

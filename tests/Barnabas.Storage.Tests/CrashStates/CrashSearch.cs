@@ -38,6 +38,10 @@ internal sealed class CrashSearch(Scenario scenario, CrashSearch.Depths depths)
         {
             yield return new Fault(FaultKind.NoSpace, number);
         }
+        else if (step.Kind == StepKind.Write && Path.GetFileName(step.Path).StartsWith("journal-", StringComparison.Ordinal))
+        {
+            yield return new Fault(FaultKind.NoSpaceOnce, number);
+        }
     }
 
     /// <summary>Checks the last operation of a sequence. Returns whether the sequence is worth continuing.</summary>

@@ -30,6 +30,11 @@ public sealed class CrashSearchTests(ITestOutputHelper output)
         Assert.Equal(Enum.GetValues<StepKind>(), search.StepKinds.Order());
     }
 
+    [Fact]
+    public void The_scenarios_of_the_journal_begin_with_records_that_only_the_journal_has() => Assert.All(
+        Scenario.All.Where(static scenario => scenario.Setup.Contains(Operation.UseJournal)),
+        static scenario => Assert.True(new Machine(scenario) is { Violation: null, DependsOnJournal: true }, scenario.Name));
+
     private static bool IsChosen(string scenario) => Environment.GetEnvironmentVariable("BARNABAS_CRASH_SCENARIO") is not { } chosen || chosen == scenario;
 
     private static string Report(IEnumerable<Finding> findings) =>

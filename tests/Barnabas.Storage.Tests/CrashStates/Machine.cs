@@ -11,6 +11,7 @@ internal sealed class Machine
     private static readonly CompactionOptions SmallCompaction = new() { KeyTableBytes = 4096, BufferBytes = 1024 };
 
     private readonly Scenario _scenario;
+    private readonly bool _countsJournal;
     private CrashDisk _disk = new(DiskState.Empty);
     private StorageProcess? _process;
     private Fault _fault;
@@ -18,8 +19,11 @@ internal sealed class Machine
     private int _epoch;
     private int _starts;
 
-    public Machine(Scenario scenario)
+    /// <param name="scenario">The settings and the first operations.</param>
+    /// <param name="countsJournal">False if other software will open the disk, so that only synced segments count as durable.</param>
+    public Machine(Scenario scenario, bool countsJournal = true)
     {
+        _countsJournal = countsJournal;
         _scenario = scenario;
         Start(DiskState.Empty);
         foreach (Operation operation in scenario.Setup)
@@ -41,6 +45,9 @@ internal sealed class Machine
 
     public DiskState Disk => _disk.State;
 
+    /// <summary>Whether some records are durable only in the journal.</summary>
+    public bool DependsOnJournal => Log.DurableEnd > Log.RecoveryPoint;
+
     private PartitionLog Log => _process!.Log ?? throw new IOException("The log is offline.");
 
     private History Current
@@ -51,7 +58,7 @@ internal sealed class Machine
 
     /// <summary>Identifies the state by all that can be seen from outside.</summary>
     public ulong Hash() => Inode.Mix(
-        Disk.Hash(),
+        Inode.Mix(Disk.Hash(), (ulong)Log.DurableEnd),
         Inode.HashOf($"{Ledger} {_process?.WaitingWork} {Log.RecoveryPoint} {Log.LogStartOffset} {Log.LocalLogStartOffset} {Log.HighWatermark} {Log.Epochs.LatestEpoch}"));
 
     /// <param name="operation">The operation.</param>
@@ -123,6 +130,12 @@ internal sealed class Machine
             Operation.Roll => () => Require(Log.Roll()),
             Operation.FollowAndRoll => (Action)Follow + (() => Require(Log.Roll())),
             Operation.Flush => Flush,
+            Operation.Acknowledge => (Action)(() => Lead(StoredBatch.Kinds.Idempotent)) + AwaitFlush,
+            Operation.Confirm => (Action)Follow + AwaitFlush,
+            Operation.BeginConfirm => (Action)Follow + (() => _process!.BeginFlush()),
+            Operation.UseJournal => Each(Operation.Acknowledge, Operation.Background, Operation.Acknowledge, Operation.Confirm),
+            Operation.ReplaceLast => Each(Operation.CutLast, Operation.Follow, Operation.Flush),
+            Operation.ReplaceSegment => ReplaceSegment,
             Operation.SavePoint => _process!.SavePoint,
             Operation.CheckSkipped => _process!.CheckSkipped,
             Operation.CutLast when batches.Length > 0 => () => Cut(batches[^1].First, waits: true),
@@ -162,6 +175,8 @@ internal sealed class Machine
         apply();
     }
 
+    private Action Each(params Operation[] operations) => () => Array.ForEach(operations, Apply);
+
     private void EndFault()
     {
         Steps.AddRange(_disk.Steps);
@@ -176,7 +191,7 @@ internal sealed class Machine
         }
 
         // The log's own claim is a promise too: the broker acknowledges records by it.
-        Current = Current with { Durable = Math.Max(Current.Durable, Log.RecoveryPoint) };
+        Current = Current with { Durable = Math.Max(Current.Durable, _countsJournal ? Log.DurableEnd : Log.RecoveryPoint) };
     }
 
     private void Adopt()
@@ -227,6 +242,13 @@ internal sealed class Machine
         Settle();
     }
 
+    private void AwaitFlush()
+    {
+        Require(_process!.AwaitFlush());
+        Current = Current with { Durable = _countsJournal ? Current.End : Current.Durable };
+        Settle();
+    }
+
     private void Cut(long end, bool waits)
     {
         bool isEmptied = end <= Log.LogStartOffset || end < Log.LocalLogStartOffset;
@@ -251,6 +273,13 @@ internal sealed class Machine
         long end = isFull ? from : Math.Min(from, Log.LogStartOffset);
         Ledger = isEmptied ? EmptiedAt(end) : Ledger.WithEach(history => history.BeingCutAt(from)).Becoming(Current.CutAt(from));
         Require(isFull ? Log.TruncateFullyAndStartAt(from, epoch) : Log.TruncateTo(from, epoch));
+    }
+
+    /// <summary>Three batches reach the position of the first entry that <see cref="Operation.UseJournal"/> makes.</summary>
+    private void ReplaceSegment()
+    {
+        StartOver(Log.ActiveSegmentBaseOffset, waits: false);
+        Each(Operation.Follow, Operation.Follow, Operation.Follow, Operation.Flush)();
     }
 
     private void StartOver(long offset, bool waits)

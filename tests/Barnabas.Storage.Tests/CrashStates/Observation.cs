@@ -61,9 +61,10 @@ internal sealed class Observation
         seen.ReadStrays(scenario, disk);
         seen.Violation = seen.Read(log) ?? seen.CheckIndexes(log) ?? seen.CheckProducers() ?? seen.CheckAborted(log);
 
-        // Neither a resume point nor a cut in a gap may raise a false alarm.
-        bool isDamaged = log.Damage.From is not null || log.WasDamaged;
-        seen.Violation ??= isDamaged && scenario.Setup.Contains(Operation.SavePoint) ? new Violation("a crash counts as damage", seen.ToString()) : null;
+        // Neither a resume point, a cut in a gap nor a torn round of the journal may raise a false alarm.
+        bool isDamaged = log.Damage.From is not null || log.WasDamaged || (scenario.HasJournal && log.IsLost);
+        bool isChecked = scenario.HasJournal || scenario.Setup.Contains(Operation.SavePoint);
+        seen.Violation ??= isDamaged && isChecked ? new Violation("a crash counts as damage", seen.ToString()) : null;
         return seen;
     }
 

@@ -17,6 +17,24 @@ internal enum Operation
     FollowAndRoll,
     Flush,
 
+    /// <summary><see cref="Append"/>, and the flush that a producer waits for. That may be a round of the journal.</summary>
+    Acknowledge,
+
+    /// <summary><see cref="Follow"/>, and the flush that a fetcher waits for.</summary>
+    Confirm,
+
+    /// <summary>Like <see cref="Confirm"/>, but the flush stays queued until a later operation runs it.</summary>
+    BeginConfirm,
+
+    /// <summary>Enough operations for a log that has just been loaded, cut or moved to have records only in the journal.</summary>
+    UseJournal,
+
+    /// <summary><see cref="CutLast"/>, <see cref="Follow"/> and <see cref="Flush"/>: other bytes take the place of the last batch.</summary>
+    ReplaceLast,
+
+    /// <summary>The same after a start over at the base offset of the active segment, so that a new segment gets its name.</summary>
+    ReplaceSegment,
+
     /// <summary>Advances the resume point to the end of the log.</summary>
     SavePoint,
 

@@ -17,7 +17,8 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
     [
         .. Enum.GetValues<Operation>()
             .Except([Compact, Copy, Move, CancelMove, BeginCut, BeginStartOverAhead, BeginStartOverBehind, ExpireLocally, SkipRemote, BeginSkipRemote])
-            .Except([CheckSkipped, SetLastAside, SetRestAside, SetAllAside, EmptyIntoStray, TrimStrays]),
+            .Except([CheckSkipped, SetLastAside, SetRestAside, SetAllAside, EmptyIntoStray, TrimStrays])
+            .Except([Acknowledge, Confirm, BeginConfirm, UseJournal, ReplaceLast, ReplaceSegment]),
     ];
 
     public static Scenario[] All { get; } =
@@ -113,9 +114,38 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
             Config = Tiered,
             Directories = ["/a", "/b"],
         },
+        new("beginning a journal", [Acknowledge], [Acknowledge, UseJournal, Roll, CutLast, Background, Restart, Kill, LoseUnsynced]),
+        new(
+            "journaled",
+            [UseJournal],
+            [
+                Confirm, BeginConfirm, Follow, Roll, Flush, SavePoint, ReplaceLast, ReplaceSegment, BeginCut, SetLastAside,
+                DeleteRecords, ExpireAll, Checkpoint, Background, Recreate, Restart, Kill, LoseUnsynced, LosePages,
+            ]),
+        new(
+            "journaled in both files",
+            [UseJournal, Acknowledge, Confirm],
+            [Acknowledge, Confirm, Roll, ReplaceLast, CutToFirst, Checkpoint, Background, Restart, Kill, LoseUnsynced]),
+        new(
+            "journaled in a reused file",
+            [UseJournal, Acknowledge, Confirm, Background, Acknowledge],
+            [Confirm, ReplaceLast, Background, Restart, Kill, LoseBytes]),
+        new(
+            "journaled and rolled",
+            [UseJournal, Confirm, Roll, Follow],
+            [Confirm, ReplaceLast, CutToFirst, SetRestAside, ExpireFirst, Compact, Background, Restart, Kill, LoseUnsynced])
+        {
+            Config = Deleting with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete },
+        },
+        new("journaled and moving", [UseJournal], [Confirm, ReplaceLast, Copy, Move, Background, Recreate, Restart, Kill, LoseUnsynced])
+        {
+            Directories = ["/a", "/b"],
+        },
     ];
 
     public LogConfig Config { get; init; } = Deleting;
+
+    public bool HasJournal => Setup.Concat(Operations).Contains(UseJournal);
 
     public string[] Directories { get; init; } = ["/a"];
 }

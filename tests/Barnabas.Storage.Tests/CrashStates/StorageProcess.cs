@@ -22,11 +22,16 @@ internal sealed class StorageProcess
 
     public static readonly TopicPartition Partition = new("t", 0);
 
+    /// <summary>A file takes two rounds, and half of a round ends within its entry.</summary>
+    private static readonly JournalOptions SmallJournal =
+        new() { FileBytes = 384, BlockBytes = 64, MaxEntryBytes = 256, MinLogs = 1, MinFlushes = 1, HasSeededIds = true };
+
     private static readonly FakeTimeProvider Clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
 
     private readonly Scenario _scenario;
     private readonly StorageContext _context;
     private readonly Queue<Action> _waiting = new();
+    private readonly Queue<Action> _flushes = new();
     private readonly RemoteCatalog _catalog = new();
 
     /// <param name="scenario">The directories and settings.</param>
@@ -44,7 +49,8 @@ internal sealed class StorageProcess
             Disk = disk,
             RemoteCatalog = _catalog,
             Background = _waiting.Enqueue,
-            Threads = new DiskThreads(new OneThread(_waiting.Enqueue), "disk", static () => 1),
+            Threads = new DiskThreads(new OneThread(_flushes.Enqueue), "disk", static () => 1),
+            Journal = scenario.HasJournal ? SmallJournal : JournalOptions.Off,
         };
         Manager = LogManager.Open(new LogManagerOptions
         {
@@ -66,7 +72,7 @@ internal sealed class StorageProcess
 
     public bool IsHealthy => Manager.Directories.All(static directory => directory.IsOnline) && Log is { IsFailed: false };
 
-    public int WaitingWork => _waiting.Count;
+    public int WaitingWork => _waiting.Count + _flushes.Count;
 
     /// <summary>Counts the topics that have had the partition's name, from 1. Returns 0 for a log without a topic id.</summary>
     public static int GenerationOf(PartitionLog? log) => log is null ? 0 : log.TopicId.ToByteArray()[^1];
@@ -136,6 +142,20 @@ internal sealed class StorageProcess
         RunBackground();
     }
 
+    public Task<ErrorCode> BeginFlush() => Log!.Flusher.FlushAsync();
+
+    /// <summary>Runs the flushes that callers wait for, but not the work in the background.</summary>
+    public ErrorCode AwaitFlush()
+    {
+        Task<ErrorCode> flush = BeginFlush();
+        while (_flushes.TryDequeue(out Action? work))
+        {
+            work();
+        }
+
+        return flush.IsCompleted ? flush.GetAwaiter().GetResult() : throw new InvalidOperationException("A flush never ends.");
+    }
+
     public void RestoreHighWatermark() => Log!.RestoreHighWatermark();
 
     /// <summary>A log that is being cut refuses, and a failure of the disk shows in <see cref="IsHealthy"/>.</summary>
@@ -184,7 +204,7 @@ internal sealed class StorageProcess
 
     private void RunWaiting()
     {
-        while (_waiting.TryDequeue(out Action? work))
+        while (_flushes.TryDequeue(out Action? work) || _waiting.TryDequeue(out work))
         {
             work();
         }

@@ -48,8 +48,9 @@ internal sealed class FolderInode(FolderInode.Entry[][] versions) : Inode
 
         public ulong Hash { get; } = HashOf(name);
 
-        /// <summary>Whether it is the records of a segment, as opposed to a file that can be derived from them.</summary>
-        public bool HasRecords { get; } = name.Contains(".log", StringComparison.Ordinal);
+        /// <summary>Whether it is the records of a segment or a journal, as opposed to a file that can be derived from them.</summary>
+        public bool HasRecords { get; } =
+            name.Contains(".log", StringComparison.Ordinal) || name.StartsWith("journal-", StringComparison.Ordinal);
 
         /// <summary>Whether it only waits for its deletion.</summary>
         public bool IsDeleted { get; } = name.EndsWith(".deleted", StringComparison.Ordinal) || name.EndsWith("-delete", StringComparison.Ordinal);

@@ -13,7 +13,7 @@ internal static class Durability
     {
         var log = partition.Log;
         long end = log.LogEndOffset;
-        long flushed = log.RecoveryPoint;
+        long flushed = log.DurableEnd;
         return end - flushed < log.Config.FlushMessages ? end : Math.Min(end, Math.Max(flushed, partition.HighWatermark));
     }
 

@@ -528,7 +528,7 @@ internal sealed class Partition
     private void CommitFlushed()
     {
         int leaderEpoch = LeaderEpoch;
-        OnFlushedLate(Log.RecoveryPoint, leaderEpoch);
+        OnFlushedLate(Log.DurableEnd, leaderEpoch);
     }
 
     /// <summary>The followers may not have heard of records whose append has ended with an error.</summary>

@@ -6,6 +6,7 @@ using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Storage.Journaling;
 using Barnabas.Storage.Records;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
@@ -366,6 +367,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
         bool isLarge = RecordBytesOf(response) >= _largeResponseBytes;
         List<Task>? flushes = null;
+        List<(Partition, FollowedPartition)>? gathered = null;
         foreach (var topic in response.Responses)
         {
             foreach (var data in topic.Partitions)
@@ -410,22 +412,50 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                     Throttle(partition, followed, data);
                 }
 
-                if (followed.Flush.IsCompleted && FollowerLog.FlushIfDue(partition, followed))
+                bool hasFailed = error != ErrorCode.None || data.ErrorCode != ErrorCode.None;
+                bool leaves = followed.ChangesFetcher(hasFailed ? null : partition.Log.LogEndOffset < data.HighWatermark, isLarge);
+                if (isLarge || leaves)
                 {
-                    (flushes ??= []).Add(followed.Flush);
+                    StartFlush(partition, followed, ref flushes);
+                }
+                else if (partition.Log.Flusher.IsDue)
+                {
+                    (gathered ??= []).Add((partition, followed));
                 }
 
-                bool hasFailed = error != ErrorCode.None || data.ErrorCode != ErrorCode.None;
-                if (followed.ChangesFetcher(hasFailed ? null : partition.Log.LogEndOffset < data.HighWatermark, isLarge))
+                if (leaves)
                 {
                     _owner.HandOver(this, partition, followed);
                 }
             }
         }
 
+        if (gathered is not null)
+        {
+            StartFlushesTogether(gathered, ref flushes);
+        }
+
         if (flushes is not null)
         {
             await Task.WhenAny(Task.WhenAll(flushes), _threads.Delay(MaxFlushWait, _time, _stopping.Token)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The flushes of a small response share one round of the journal.</summary>
+    private static void StartFlushesTogether(List<(Partition, FollowedPartition)> gathered, ref List<Task>? flushes)
+    {
+        using var gathering = FlushGathering.Begin();
+        foreach (var (partition, followed) in gathered)
+        {
+            StartFlush(partition, followed, ref flushes);
+        }
+    }
+
+    private static void StartFlush(Partition partition, FollowedPartition followed, ref List<Task>? flushes)
+    {
+        if (followed.Flush.IsCompleted && FollowerLog.FlushIfDue(partition, followed))
+        {
+            (flushes ??= []).Add(followed.Flush);
         }
     }
 

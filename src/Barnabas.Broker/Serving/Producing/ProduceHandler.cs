@@ -9,6 +9,7 @@ using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
+using Barnabas.Storage.Journaling;
 using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Producing;
@@ -286,6 +287,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
     private ProducedBatches AppendAll(
         RequestContext context, ProduceRequest request, Turn turn, Admission admission, ReadOnlySpan<Partition?> found)
     {
+        using var gathering = FlushGathering.Begin();
         var produced = new ProducedBatches();
         produced.Response.Responses.Capacity = request.TopicData.Count;
         var pass = new Pass(context, request, admission, turn, produced);

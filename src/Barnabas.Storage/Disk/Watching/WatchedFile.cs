@@ -44,6 +44,14 @@ internal sealed class WatchedFile(IDiskFile file, string path, DiskActivity acti
 #pragma warning restore RS0030
     }
 
+    public void FlushData()
+    {
+        using DiskActivity.Scope call = activity.Begin(DiskCall.Sync, path);
+#pragma warning disable RS0030 // Passes on what the syncer asks for.
+        file.FlushData();
+#pragma warning restore RS0030
+    }
+
     public void StartReading(long position, long length)
     {
         using DiskActivity.Scope call = activity.Begin(DiskCall.Read, path);
