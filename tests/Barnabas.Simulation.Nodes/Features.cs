@@ -104,5 +104,8 @@ internal enum Features : long
     /// <summary>Followers fetch so little at a time that every absence leaves a backlog for the catch-up fetcher.</summary>
     SmallFetches = 1L << 36,
 
-    All = (1L << 37) - 1,
+    /// <summary>Small flushes go through a journal, even those of one log. Its files are so small that they are reused.</summary>
+    Journal = 1L << 37,
+
+    All = (1L << 38) - 1,
 }

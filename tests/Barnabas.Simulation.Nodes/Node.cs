@@ -220,6 +220,7 @@ internal sealed class Node
             Threads = process,
             Disk = disk,
             ResumePointBytes = _settings.ResumePointBytes,
+            Journal = _settings.Journal,
             HostMemory = _memory ??= new NodeMemory(time),
             ObjectStore = _settings.Store is { } store ? new ProcessStore(store, process) : null,
             Dialer = dialer,

@@ -67,6 +67,10 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
     /// <summary>A run writes far less than the default, so only a smaller value gives its logs resume points.</summary>
     internal long ResumePointBytes { get; init; } = StorageContext.DefaultResumePointBytes;
 
+    internal JournalOptions Journal => Has(Features.Journal)
+        ? new() { FileBytes = 8192, BlockBytes = 64, MaxEntryBytes = 1024, MinLogs = 1, MinFlushes = 1, HasSeededIds = true }
+        : JournalOptions.Off;
+
     /// <summary>Whether the disks have the rules of Windows, and a virus scanner.</summary>
     internal bool IsOnWindows { get; init; }
 

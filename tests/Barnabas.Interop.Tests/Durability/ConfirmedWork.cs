@@ -7,11 +7,10 @@ using Barnabas.Client.Records;
 namespace Barnabas.Interop.Tests.Durability;
 
 /// <summary>Clients that write, commit and read, and remember all that a cluster has confirmed or shown to them.</summary>
-internal sealed class ConfirmedWork(string bootstrap)
+internal sealed class ConfirmedWork(string bootstrap, int partitions)
 {
     public const string Orders = "orders";
     public const string Payments = "payments";
-    public const int Partitions = 6;
 
     private const int Senders = 12;
 
@@ -48,15 +47,15 @@ internal sealed class ConfirmedWork(string bootstrap)
 
         var parts = (await ReadAllAsync(Payments, bound.Token)).CountBy(static record => record.Number).ToDictionary();
         Assert.Empty(_transactions.Except(parts.Keys));
-        Assert.DoesNotContain(parts, static transaction => transaction.Value != Partitions);
+        Assert.DoesNotContain(parts, transaction => transaction.Value != partitions);
 
         await using var consumer = NewConsumer();
         var committed = await consumer.CommittedAsync([new TopicPartition(Orders, 0)], bound.Token);
         Assert.InRange(Assert.Single(committed).Value.Offset, _committedOffset, _committedOffset + 1);
     }
 
-    private static TopicPartition[] PartitionsOf(string topic) =>
-        [.. Enumerable.Range(0, Partitions).Select(index => new TopicPartition(topic, index))];
+    private TopicPartition[] PartitionsOf(string topic) =>
+        [.. Enumerable.Range(0, partitions).Select(index => new TopicPartition(topic, index))];
 
     private Task SendAsync(CancellationToken stop) => WithProducerAsync(null, producer => Task.WhenAll(
         Enumerable.Range(0, Senders).Select(async sender =>
@@ -64,7 +63,7 @@ internal sealed class ConfirmedWork(string bootstrap)
             while (true)
             {
                 long number = Interlocked.Increment(ref _lastNumber);
-                var sent = await producer.SendAsync(new(Orders, null, number) { Partition = sender % Partitions }, stop);
+                var sent = await producer.SendAsync(new(Orders, null, number) { Partition = sender % partitions }, stop);
                 _acknowledged.Enqueue((sent.Partition, sent.Offset, number));
             }
         })));
@@ -76,7 +75,7 @@ internal sealed class ConfirmedWork(string bootstrap)
         {
             long number = Interlocked.Increment(ref _lastNumber);
             producer.BeginTransaction();
-            await Task.WhenAll(Enumerable.Range(0, Partitions)
+            await Task.WhenAll(Enumerable.Range(0, partitions)
                 .Select(index => producer.SendAsync(new(Payments, null, number) { Partition = index }, stop)));
             await producer.CommitTransactionAsync(stop);
             _transactions.Enqueue(number);

@@ -11,9 +11,11 @@ public sealed class PowerCutTests(ITestOutputHelper output)
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(2);
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public async Task No_acknowledged_record_commit_or_transaction_is_lost(short nodes)
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    public async Task No_acknowledged_record_commit_or_transaction_is_lost(short nodes, bool hasJournal)
     {
         Storm.Require();
         LoopDisk[] disks = [.. Enumerable.Range(0, nodes).Select(static _ => new LoopDisk())];
@@ -24,7 +26,7 @@ public sealed class PowerCutTests(ITestOutputHelper output)
                 await disk.CreateAsync();
             }
 
-            await RunAsync(disks);
+            await RunAsync(disks, hasJournal);
         }
         finally
         {
@@ -61,15 +63,20 @@ public sealed class PowerCutTests(ITestOutputHelper output)
         File.Delete(Path.Combine(Path.GetTempPath(), $"barnabas-ends-{id}"));
     }
 
-    private async Task RunAsync(LoopDisk[] disks)
+    private static bool UsesJournal(BrokerProcess node) =>
+        Directory.EnumerateFiles(Path.Combine(node.DataDirectory, $"{ConfirmedWork.Orders}-0"), "*.journal-*").Any();
+
+    private async Task RunAsync(LoopDisk[] disks, bool hasJournal)
     {
+        // A journal needs eight busy logs. The commits and the transactions have one each.
+        int partitions = hasJournal ? 12 : 2;
         await using Cluster cluster = await StartAsync(disks);
-        await cluster.CreateTopicAsync(cluster.Brokers[0], ConfirmedWork.Partitions, (short)disks.Length, ConfirmedWork.Orders);
-        await cluster.CreateTopicAsync(cluster.Brokers[0], ConfirmedWork.Partitions, (short)disks.Length, ConfirmedWork.Payments);
-        var work = new ConfirmedWork(cluster.Bootstrap);
+        await cluster.CreateTopicAsync(cluster.Brokers[0], partitions, (short)disks.Length, ConfirmedWork.Orders);
+        await cluster.CreateTopicAsync(cluster.Brokers[0], partitions, (short)disks.Length, ConfirmedWork.Payments);
+        var work = new ConfirmedWork(cluster.Bootstrap, partitions);
         for (int cut = 1; cut <= Cuts; cut++)
         {
-            await WorkUntilCutAsync(work, cluster, disks);
+            await WorkUntilCutAsync(work, cluster, disks, hasJournal);
             await Task.WhenAll(disks.Select(static disk => disk.RestorePowerAsync()));
             Array.ForEach(cluster.Brokers, ForgetEnds);
             await Task.WhenAll(cluster.Nodes.Select(static node => node.StartAsync()));
@@ -79,15 +86,17 @@ public sealed class PowerCutTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task WorkUntilCutAsync(ConfirmedWork work, Cluster cluster, LoopDisk[] disks)
+    private static async Task WorkUntilCutAsync(ConfirmedWork work, Cluster cluster, LoopDisk[] disks, bool hasJournal)
     {
         using var stop = new CancellationTokenSource();
-        long enough = work.Progress + SuccessesBetweenCuts;
         Task[] clients = work.Start(stop.Token);
         try
         {
+            await Poll.UntilAsync("all nodes use their journal", Bound, () => !hasJournal || cluster.Brokers.All(UsesJournal));
+            long enough = work.Progress + SuccessesBetweenCuts;
             await Poll.UntilAsync("all clients succeed", Bound, () => work.Progress >= enough || clients.Any(static one => one.IsFaulted));
             Assert.All(clients, static client => Assert.False(client.IsFaulted, client.Exception?.ToString()));
+            Assert.All(cluster.Brokers, node => Assert.Equal(hasJournal, UsesJournal(node)));
 
             // The processes end first, so that none of them reacts to the errors of its disk.
             await Task.WhenAll(cluster.Nodes.Select(static node => node.KillAsync()));

@@ -10,12 +10,13 @@ namespace Barnabas.Simulation.Nodes.Blackouts;
 /// All machines lose their power at once, with records that they have not flushed. Six seeds in a row have the six orders
 /// of return. Each acknowledged record that any disk has kept must be served in the end. Only if the operator has gone on
 /// without the last broker may it instead be in a stray that a warning has named and that the status reports. Records whose
-/// deletion was acknowledged must not return.
+/// deletion was acknowledged must not return. Half of the seeds with a journal flush every write, and must keep all records.
 /// </summary>
 internal sealed class BlackoutRun
 {
     private const Features Possible =
-        Features.Pauses | Features.CutLinks | Features.ShortTimeouts | Features.ShortMetadataLog | Features.SlowSyncs;
+        Features.Pauses | Features.CutLinks | Features.ShortTimeouts | Features.ShortMetadataLog | Features.SlowSyncs
+        | Features.Journal;
 
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(90);
     private static readonly TopicPlan Topic = new(TopicPlan.Lasting, Partitions: 3);
@@ -51,6 +52,11 @@ internal sealed class BlackoutRun
         {
             // A log that was never flushed mostly vanishes as a whole, instead of losing its end.
             _settings.Properties["log.flush.interval.messages"] = $"{_random.Next(5, 20)}";
+        }
+
+        if (_settings.Has(Features.Journal) && _random.Next(2) == 0)
+        {
+            _settings = _settings with { OnlyCrashingNode = null };
         }
 
         _world = new World(new Trace(log)) { OnWarning = (node, text) => _warnings.Add((node, text)) };
@@ -152,6 +158,7 @@ internal sealed class BlackoutRun
         }
 
         _lastBeforeBlackout = _writer.LastSent;
+        _kept.UnionWith(_settings.FlushesEveryRecord ? _writer.Acknowledged : []);
         TimeSpan absence = TimeSpan.Zero;
         foreach (Node broker in _brokers)
         {
