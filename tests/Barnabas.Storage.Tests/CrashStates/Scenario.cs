@@ -129,10 +129,10 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
         new(
             "journaled in a reused file",
             [UseJournal, Acknowledge, Confirm, Background, Acknowledge],
-            [Confirm, ReplaceLast, Background, Restart, Kill, LoseBytes]),
+            [Confirm, Follow, CutLast, ReplaceLast, Background, Restart, Kill, LoseBytes]),
         new(
             "journaled and rolled",
-            [UseJournal, Confirm, Roll, Follow],
+            [Follow, UseJournal, Roll, Follow],
             [Confirm, ReplaceLast, CutToFirst, SetRestAside, ExpireFirst, Compact, Background, Restart, Kill, LoseUnsynced])
         {
             Config = Deleting with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete },
