@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Measures what log.flush.interval.messages=1 costs three nodes, next to Apache Kafka with that setting, and prints the table of benchmarks/details.md. Linux only.
+# Measures three nodes of Barnabas and of Apache Kafka, each with and without a flush before the acknowledgement, and prints the table of benchmarks/details.md. Linux only.
 # Usage: benchmarks/flushed.sh [EXECUTABLE]     another build of Barnabas than this one
 # ROUNDS is how often everything is measured (2), DURATION the seconds of a load in a round (2), and WARM_UP those of each load on Apache Kafka before (8).
 # LOADS are some scenarios of Barnabas.LoadGenerator, or "transactions". PORT is the first of twelve ports (24900), and TMPDIR a directory on the disk to measure.
+# FLUSH_MS makes each flush that many milliseconds slower, and needs gcc.
 # LOAD_GENERATOR and CLIENT_LOAD name finished executables of those projects; with both and the broker, nothing is built.
 set -euo pipefail
 export LC_ALL=C
@@ -21,7 +22,15 @@ loads=${LOADS:-one-tiny one-16k produce-tiny shared-tiny fifty-16k e2e-200 commi
 declare -A kind=([peer]=apache [ours]=$ours) first_port=([peer]=$port [ours]=$((port + 6))) title=([peer]="Apache Kafka" [ours]=Barnabas)
 # Barnabas is compiled ahead of time, and has less left to optimize.
 declare -A warm_up=([peer]=${WARM_UP:-8} [ours]=$(((${WARM_UP:-8} + 1) / 2)))
-declare -A interval=([flushed]=1 [unflushed]=9223372036854775807)
+declare -A setting=(
+    [ours-flushed]=barnabas.flush.before.ack=true [ours-unflushed]=barnabas.flush.before.ack=false
+    [peer-flushed]=log.flush.interval.messages=1 [peer-unflushed]=log.flush.interval.messages=9223372036854775807
+)
+preload=
+if [ -n "${FLUSH_MS:-}" ]; then
+    preload=$work/slow-flush.so
+    gcc -shared -fPIC -o "$preload" benchmarks/slow-flush.c
+fi
 
 start() { # side
     local id voters
@@ -31,14 +40,14 @@ start() { # side
             {offsets.topic,transaction.state.log}.replication.factor=3
         format "$1-$id" "${kind[$1]}"
     done
-    for id in $ids; do launch "$1-$id" "${kind[$1]}"; done
+    for id in $ids; do LD_PRELOAD=$preload launch "$1-$id" "${kind[$1]}"; done
     for id in $ids; do wait_until_listening "$1-$id" "$(port_of "$1" "$id")"; done
 }
 
 # The same nodes serve both modes, so that the same code is compiled in both.
 switch_to() { # side mode
     "$ours" configs --bootstrap-server "127.0.0.1:${first_port[$1]}" --alter --entity-type brokers --entity-default \
-        --add-config "log.flush.interval.messages=${interval[$2]}" >/dev/null
+        --add-config "${setting[$1-$2]}" >/dev/null
     title[$1]="${title[$1]%,*}, $2"
 }
 
@@ -75,6 +84,7 @@ measure_disk() {
 for side in peer ours; do
     echo "Warm-up of ${title[$side]}" >&2
     start $side
+    switch_to $side unflushed
     for load in $loads; do
         if [ "$load" = transactions ]; then transact $side "${warm_up[$side]}" >/dev/null; else run_load $side "$load" "${warm_up[$side]}"; fi
     done
@@ -87,10 +97,11 @@ for ((round = 1; round <= rounds; round++)); do
     echo "Round $round of $rounds" >&2
     for load in $loads; do
         measure_disk
-        measure peer "$load" peer
         for mode in flushed unflushed; do
-            switch_to ours $mode
-            measure ours "$load" $mode
+            for side in peer ours; do
+                switch_to $side $mode
+                measure $side "$load" $side-$mode
+            done
         done
     done
 done
@@ -98,5 +109,6 @@ done
 echo >&2
 awk -F '\t' -f benchmarks/figures.awk -f benchmarks/flushed-table.awk "$work/figures"
 describe_machine "$(describe_apache_kafka)"
+[ -z "$preload" ] || echo "Each flush of a broker took $FLUSH_MS ms longer."
 echo "Medians of $rounds alternating rounds, $seconds s for each load," \
     "after a warm-up of ${warm_up[peer]} s for each on Apache Kafka, and ${warm_up[ours]} s on Barnabas."
