@@ -11,9 +11,6 @@ internal sealed class LogProducers(LogState state, LogAppends appends)
     /// <summary>Like <see cref="Count"/>, but without the producers whose first transaction is still being verified.</summary>
     public int WriterCount => state.Producers.Producers.Count;
 
-    /// <summary>When a transaction last began here, in milliseconds since the epoch; -1 if none has since the log was loaded.</summary>
-    public long LastTransactionMs => state.Producers.LastTransactionMs;
-
     public IReadOnlyList<ActiveProducer> Active()
     {
         lock (state.AppendLock)

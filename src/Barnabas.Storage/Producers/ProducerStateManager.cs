@@ -35,9 +35,6 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
     /// <summary>May be read without the lock.</summary>
     public bool HasOpenTransactions => _ongoing.Count > 0;
 
-    /// <summary>When the last transaction was opened, in milliseconds since the epoch, or -1. May be read without the lock.</summary>
-    public long LastTransactionMs { get; private set; } = -1;
-
     /// <summary>Transactions that are being verified, or whose first records have not arrived yet.</summary>
     public TransactionAdmissions Admissions { get; } = new(counts);
 
@@ -156,7 +153,6 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
         {
             entry.CurrentTransactionFirstOffset = header.BaseOffset;
             _ongoing[header.BaseOffset] = header.ProducerId;
-            LastTransactionMs = appendedAt;
             Admissions.OnOpened(header.ProducerId, header.ProducerEpoch);
         }
 
