@@ -24,7 +24,7 @@ internal interface IDiskFile : IDisposable
     /// <summary>Flushes the file to the disk (fsync). After a failure the unsynced bytes may be lost, so it must not be retried.</summary>
     void Flush();
 
-    /// <summary>Like <see cref="Flush"/>, but may leave out the file's times (fdatasync), which saves an overwrite a second write.</summary>
+    /// <summary>Flushes the file, but may leave out its times (fdatasync). An overwrite then needs no second write.</summary>
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
     void FlushData() => Flush();
 #pragma warning restore RS0030

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
-using Barnabas.Client.Records;
 
 namespace Barnabas.Interop.Tests.Durability;
 

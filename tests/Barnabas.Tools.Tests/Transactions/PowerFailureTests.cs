@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Testing;
-using Barnabas.Tools.Tests.Running;
 using Barnabas.Tools.Tests.Status;
 
 namespace Barnabas.Tools.Tests.Transactions;
