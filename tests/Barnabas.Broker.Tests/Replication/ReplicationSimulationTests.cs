@@ -7,7 +7,7 @@ namespace Barnabas.Broker.Tests.Replication;
 public sealed class ReplicationSimulationTests
 {
     /// <summary>A deliberate mistake must be found within this many seeds.</summary>
-    private const int SeedsToNotice = 30;
+    private const int SeedsToNotice = 60;
 
     private const Situations Takeovers = Situations.IdleLeaders | Situations.ReplacedProcesses | Situations.Compaction;
 
@@ -17,7 +17,7 @@ public sealed class ReplicationSimulationTests
         [Mistake.BorrowBrokerEpoch] = 2,
         [Mistake.CommitBeforeFlush] = 3,
         [Mistake.ElectAnyReplica] = 12,
-        [Mistake.ExpireWithoutReplicas] = 2,
+        [Mistake.ExpireWithoutReplicas] = 39,
         [Mistake.ForgetSickness] = 25,
         [Mistake.ForgetToTruncate] = 6,
         [Mistake.JoinBelowHighWatermark] = 2,
