@@ -71,6 +71,9 @@ internal sealed class Journal(string directory, LogSyncer syncer, SyncThreads th
     /// <summary>Has the files created or deleted as the demand changes, and repeats work that has failed. Call it about once a second.</summary>
     public void Tend()
     {
+        // A thread that gathers flushes may hang on another disk, and other requests share those flushes.
+        StartRound();
+
         long uptime = context.Uptime;
         bool isHigh, isOver;
         lock (_gate)

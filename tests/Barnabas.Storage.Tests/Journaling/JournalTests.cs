@@ -137,6 +137,19 @@ public sealed class JournalTests
     }
 
     [Fact]
+    public void A_request_that_hangs_on_another_disk_does_not_hold_up_its_flushes()
+    {
+        var bench = JournalBench.Busy();
+        using var hanging = FlushGathering.Begin();
+        Task<ErrorCode> flush = JournalBench.BeginWrite(bench.Logs[0]);
+
+        bench.RunBackground();
+        bench.RunFlushes();
+
+        Assert.Equal(ErrorCode.None, JournalBench.ResultOf(flush));
+    }
+
+    [Fact]
     public void A_round_does_not_vouch_for_records_that_replace_its_own()
     {
         var bench = JournalBench.Busy();
