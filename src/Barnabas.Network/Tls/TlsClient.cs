@@ -53,6 +53,10 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
     {
         string? error = null;
         SslClientAuthenticationOptions options = CreateOptions(host, reason => error = reason);
+        RemoteCertificateValidationCallback judge = options.RemoteCertificateValidationCallback!;
+        bool isBrokerAccepted = false;
+        options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+            isBrokerAccepted = judge(sender, certificate, chain, errors);
         try
         {
             await transport.ConnectAsync(options, cause => Refused($"{host}:{port}", cause)).ConfigureAwait(false);
@@ -62,8 +66,12 @@ internal sealed class TlsClient(TlsSettings settings, TlsIdentity? identity, Tls
             string reason = e.GetBaseException().Message.TrimEnd('.');
             // In TLS 1.2 a missing certificate has no alert of its own.
             string orMissing = identity is null ? $", and set {settings.NameOf(TlsSettings.KeyStore)} if it is because this client has no certificate" : "";
+
+            // A broker's certificate arrives after the version and the cipher suite are agreed, so a later alert is about ours.
+            bool isRefused = reason.Contains("certificate", StringComparison.OrdinalIgnoreCase)
+                || (isBrokerAccepted && reason.Contains("alert", StringComparison.OrdinalIgnoreCase));
             throw error is not null ? new AuthenticationException($"The certificate of {host}:{port} {error}.")
-                : reason.Contains("certificate", StringComparison.OrdinalIgnoreCase) ? Refused($"{host}:{port}", e)
+                : isRefused ? Refused($"{host}:{port}", e)
                 : new AuthenticationException($"The TLS handshake with {host}:{port} failed ({reason}): compare {TlsSettings.EnabledProtocols} and {TlsSettings.Ciphers} of both ends{orMissing}.", e);
         }
         catch (IOException) when (transport.PeerSpeaksTls == false)

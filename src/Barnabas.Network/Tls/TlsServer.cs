@@ -61,7 +61,7 @@ internal sealed class TlsServer
         }
         catch (AuthenticationException) when (verdict.Fault is not null)
         {
-            // .NET on Linux sends no alert for a refused certificate, and clients would retry silently. Any record but the expected one stops them.
+            // Without an alert, which not every system sends for a refused certificate, clients would retry silently. Any record but the expected one stops them.
             throw new TlsRefusalException(verdict.Fault, TlsRecords.BadCertificate);
         }
         catch (AuthenticationException e)
