@@ -6,6 +6,7 @@ using Barnabas.Client.Hosting.Tests.Consuming;
 namespace Barnabas.Client.Hosting.Tests.Telemetry;
 
 /// <summary>The attributes and boundaries that dashboards expect of consumers and handlers.</summary>
+[Collection<Alone>]
 public sealed class ConventionTests(Cluster cluster)
 {
     [Fact]
