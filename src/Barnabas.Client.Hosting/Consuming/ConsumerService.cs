@@ -98,7 +98,7 @@ internal sealed class ConsumerService(IServiceProvider services, string name, Fu
         {
             _loop!.Context.Worker.Failure = failure;
 
-            // The host stops after a failed service, but returns normally, which a supervisor would take for success.
+            // A program that catches the host's exception would otherwise exit with 0, which a supervisor takes for success.
             Environment.ExitCode = Environment.ExitCode == 0 ? 1 : Environment.ExitCode;
             if (failure is OperationCanceledException)
             {

@@ -80,7 +80,7 @@ internal sealed partial class DeclaredTopics(NewTopic[] topics, ClientOptions cl
     {
         if (ExecuteTask is { IsFaulted: true } && Environment.ExitCode == 0)
         {
-            // The host stops after a failed service, but returns normally.
+            // A program that catches the host's exception would otherwise exit with 0.
             Environment.ExitCode = 1;
         }
 

@@ -55,7 +55,7 @@ internal sealed class TableService(
         await ((Task)stopped.WaitAsync(stoppingToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stopped is { IsCompleted: true, Result: { } failure })
         {
-            // The host stops after a failed service, but returns normally, which a supervisor would take for success.
+            // A program that catches the host's exception would otherwise exit with 0, which a supervisor takes for success.
             Environment.ExitCode = Environment.ExitCode == 0 ? 1 : Environment.ExitCode;
             throw failure.Told($"The table of {topic} has failed: {failure.Message}");
         }

@@ -94,7 +94,7 @@ public sealed class ConsumerServiceTests(Cluster cluster)
 
         await SendAsync(topic, "bad");
 
-        await host.WaitForShutdownAsync().WaitAsync(Cluster.Bound);
+        await Assert.ThrowsAsync<InvalidDataException>(() => host.WaitForShutdownAsync().WaitAsync(Cluster.Bound));
         Assert.Equal(0, await CommittedAsync(topic, group));
     }
 
@@ -125,8 +125,7 @@ public sealed class ConsumerServiceTests(Cluster cluster)
 
         await SendAsync(topic, "not four bytes");
 
-        await host.WaitForShutdownAsync().WaitAsync(Cluster.Bound);
-        string message = Assert.Single(host.Services.GetServices<IHostedService>().OfType<BackgroundService>()).ExecuteTask!.Exception!.InnerException!.Message;
+        string message = (await Assert.ThrowsAsync<KafkaException>(() => host.WaitForShutdownAsync().WaitAsync(Cluster.Bound))).Message;
         Assert.Contains("return AfterFailure.Skip from Handler`1.OnUnreadableAsync", message);
         Assert.EndsWith($"--reset-offsets --group {group} --topic {topic}:0 --to-offset 1 --execute", message);
     }

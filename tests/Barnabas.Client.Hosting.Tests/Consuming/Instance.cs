@@ -166,7 +166,7 @@ internal sealed class Instance(KafkaCluster kafka, string group, string member =
         if (_host is not null)
         {
             using var bound = new CancellationTokenSource(_isDead ? TimeSpan.Zero : Cluster.Bound);
-            await _host.StopAsync(bound.Token);
+            await _host.StopDespiteFailureAsync(bound.Token);
             if (_isDead && Transactions is not null)
             {
                 await Producer.CloseAsync(TimeSpan.Zero);

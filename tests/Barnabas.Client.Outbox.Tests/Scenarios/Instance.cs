@@ -19,7 +19,7 @@ public sealed class Instance(IHost host) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await host.StopAsync();
+        await host.StopDespiteFailureAsync();
         host.Dispose();
     }
 }
