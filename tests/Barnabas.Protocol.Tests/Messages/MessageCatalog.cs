@@ -3,12 +3,12 @@ using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Protocol.Tests.Messages;
 
-/// <summary>The generated message classes by name. Immutable.</summary>
+/// <summary>The generated classes of Kafka's messages, by name. Immutable.</summary>
 internal sealed record MessageCatalog(Type Type, short Lowest, short Highest, Func<ReadOnlyMemory<byte>, short, IMessage> Decode)
 {
     private static readonly Dictionary<string, MessageCatalog> ByName =
-        (from type in typeof(IMessage).Assembly.GetExportedTypes()
-         where !type.IsNested && type.IsClass && typeof(IMessage).IsAssignableFrom(type)
+        (from type in typeof(IMessage).Assembly.GetTypes()
+         where !type.IsNested && type.IsClass && typeof(IMessage).IsAssignableFrom(type) && type.Namespace != "Barnabas.Protocol.OwnMessages"
          select Describe(type)).ToDictionary(m => m.Type.Name);
 
     public static IEnumerable<MessageCatalog> All => ByName.Values.OrderBy(m => m.Type.Name, StringComparer.Ordinal);
