@@ -29,6 +29,9 @@ internal sealed class JournalFile(IDisk disk, LogSyncer syncer, string directory
 
     public bool HasRoomFor(JournalRound round) => round.Size <= size - _position;
 
+    /// <summary>Returns the share of the file that is used once it has a round.</summary>
+    public double FillWith(JournalRound round) => (double)(_position + round.Size) / size;
+
     /// <summary>Creates the file, full of zeros. Returns false if that was given up.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public bool TryCreate(Func<bool> isWanted)

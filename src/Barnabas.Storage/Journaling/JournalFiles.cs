@@ -12,6 +12,9 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
 {
     private const int FileCount = 2;
 
+    /// <summary>The logs of a full file are synced while this share of the other file fills. The rest is for delays.</summary>
+    private const double PacedFill = 0.5;
+
     /// <summary>Held during the work in the background, and taken before the locks of a log.</summary>
     private readonly Lock _working = new();
 
@@ -24,6 +27,12 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
     private volatile bool _isWanted;
     private volatile bool _isClosed;
     private int _isPosted;
+
+    /// <summary>How many logs the full file had when it became full.</summary>
+    private int _logsOfFull;
+
+    /// <summary>How many of those logs are not due for their sync yet.</summary>
+    private volatile int _notDue;
 
     /// <summary>Whether a file takes rounds.</summary>
     public bool HasReady => _hasReady && !_isClosed;
@@ -48,12 +57,19 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
             Retire();
         }
 
+        if (file is not null)
+        {
+            Pace(file.FillWith(round));
+        }
+
         return file;
     }
 
     /// <summary>Gives the file that <see cref="For"/> has returned to the background.</summary>
     public void Retire()
     {
+        _logsOfFull = FirstOf(_ready)!.Logs.Count;
+        _notDue = FirstOf(_full) is null && Count == FileCount ? _logsOfFull : 0;
         Pass(_ready, _full);
         Post();
     }
@@ -125,6 +141,17 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
         return file.Logs.Count == 0;
     }
 
+    /// <summary>Makes syncs due as the rounds advance. All at once, the syncs would take the disk from the rounds.</summary>
+    private void Pace(double fill)
+    {
+        int notDue = (int)(_logsOfFull * Math.Max(1 - (fill / PacedFill), 0));
+        if (notDue < _notDue)
+        {
+            _notDue = notDue;
+            Post();
+        }
+    }
+
     private void Post()
     {
         if (!_isClosed && Interlocked.Exchange(ref _isPosted, 1) == 0)
@@ -140,7 +167,7 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
             Volatile.Write(ref _isPosted, 0);
             try
             {
-                while (!_isClosed && FirstOf(_full) is { } file && TrySyncLogs(file, () => !_isClosed))
+                while (!_isClosed && FirstOf(_full) is { } file && TrySyncLogs(file, () => !_isClosed && file.Logs.Count > _notDue))
                 {
                     Recycle(file);
                 }

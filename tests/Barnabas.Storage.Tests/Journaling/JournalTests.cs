@@ -123,6 +123,30 @@ public sealed class JournalTests
     }
 
     [Fact]
+    public void The_logs_of_a_full_file_are_synced_in_step_with_the_rounds_of_the_other()
+    {
+        var bench = JournalBench.Busy();
+        string[] before = bench.JournalFiles;
+        for (int i = 0; i < JournalBench.RoundsOfFile; i++)
+        {
+            bench.Write(bench.Logs);
+        }
+
+        List<int> synced = [];
+        for (int i = 0; i < JournalBench.RoundsOfFile / 2; i++)
+        {
+            Assert.Equal(before, bench.JournalFiles);
+            bench.Write(bench.Logs);
+            bench.RunBackground();
+            synced.Add(bench.Logs.Count(static log => log.RecoveryPoint > JournalBench.RoundsOfFile));
+            bench.AssertPowerCutLosesNothing();
+        }
+
+        Assert.Equal([3, 5, 8, 10], synced);
+        Assert.Single(bench.JournalFiles.Except(before));
+    }
+
+    [Fact]
     public void The_flushes_of_one_request_share_a_round()
     {
         var bench = JournalBench.Busy();
