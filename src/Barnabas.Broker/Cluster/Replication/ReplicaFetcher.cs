@@ -437,7 +437,8 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
         if (flushes is not null)
         {
-            await Task.WhenAny(Task.WhenAll(flushes), _threads.Delay(MaxFlushWait, _time, _stopping.Token)).ConfigureAwait(false);
+            await Task.WhenAll(flushes).WaitAsync(MaxFlushWait, _time, _stopping.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
