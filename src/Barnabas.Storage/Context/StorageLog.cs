@@ -143,6 +143,12 @@ internal static partial class StorageLog
 
     [LoggerMessage(
         Level = LogLevel.Warning,
+        Message = "Other software has opened {Directory} after a crash, without replaying the journal. If that crash was a power failure, "
+            + "acknowledged records may exist only in {Path}. Check the partitions, and then delete that file")]
+    public static partial void JournalSkipped(ILogger logger, string directory, string path);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
         Message = "The journal of {Directory} cannot be written for now, so each log is flushed by itself, which is slower: {Reason}")]
     public static partial void JournalPaused(ILogger logger, string directory, string reason);
 

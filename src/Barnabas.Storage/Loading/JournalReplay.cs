@@ -15,12 +15,17 @@ namespace Barnabas.Storage.Loading;
 internal sealed class JournalReplay(LogDirectory directory, StorageContext context)
 {
     private const string DamagedSuffix = ".damaged";
+    private const string SkippedSuffix = ".skipped";
 
     private readonly IDisk _disk = context.Disk;
     private readonly string _path = directory.DirectoryPath;
     private readonly OrderedDictionary<Guid, SegmentFile> _segments = [];
     private readonly HashSet<SegmentFile> _written = [];
+    private readonly HashSet<string> _filesWithRounds = [];
     private long _bytes;
+
+    /// <summary>Whether other software has run since the crash. Our clean stop deletes the journal before it leaves its marker.</summary>
+    private bool IsSkipped => directory.HadCleanShutdown;
 
     /// <param name="folders">The names of the directories in the log directory. Strays and the originals of moves get their records too.</param>
     /// <param name="threads">How many segments are synced at a time.</param>
@@ -37,7 +42,7 @@ internal sealed class JournalReplay(LogDirectory directory, StorageContext conte
         try
         {
             Array.ForEach([.. folders.Where(IsOfLog)], FindSegments);
-            damaged = _segments.Count == 0 ? [] : [.. names.Where(name => !TryReplay(name))];
+            damaged = _segments.Count == 0 && !IsSkipped ? [] : [.. names.Where(name => !TryReplay(name))];
             context.Threads.ForEach(_segments.Values.Where(_written.Contains), threads, segment => segment.Sync(directory.Syncer));
         }
         catch (AggregateException failures) when (failures.InnerException is IOException failure)
@@ -56,8 +61,10 @@ internal sealed class JournalReplay(LogDirectory directory, StorageContext conte
             Array.ForEach([.. _segments.Values], static segment => segment.Close());
         }
 
-        damaged.ForEach(Keep);
-        Array.ForEach([.. names.Except(damaged)], name => _disk.DeleteFile(Path.Combine(_path, name)));
+        List<string> skipped = IsSkipped ? [.. names.Except(damaged).Where(_filesWithRounds.Contains)] : [];
+        damaged.ForEach(KeepDamaged);
+        skipped.ForEach(name => StorageLog.JournalSkipped(context.Logger, _path, Keep(name, SkippedSuffix)));
+        Array.ForEach([.. names.Except(damaged).Except(skipped)], name => _disk.DeleteFile(Path.Combine(_path, name)));
 
         // The load may cut segments, and the entries must not be replayed after that.
         directory.Syncer.SyncDirectory(_path);
@@ -114,6 +121,7 @@ internal sealed class JournalReplay(LogDirectory directory, StorageContext conte
             if (round.TryRead(file, id, position))
             {
                 isWhole &= !hasEnded;
+                _filesWithRounds.Add(name);
                 Apply(round);
                 position += round.Size;
             }
@@ -142,7 +150,7 @@ internal sealed class JournalReplay(LogDirectory directory, StorageContext conte
     }
 
     /// <summary>Any log with a note may have had records in the damaged round.</summary>
-    private void Keep(string name)
+    private void KeepDamaged(string name)
     {
         foreach (string folder in _segments.Values.Select(static segment => Path.GetDirectoryName(segment.Path)!))
         {
@@ -150,8 +158,14 @@ internal sealed class JournalReplay(LogDirectory directory, StorageContext conte
             directory.Syncer.SyncDirectory(folder);
         }
 
+        StorageLog.JournalDamaged(context.Logger, Keep(name, DamagedSuffix), _segments.Count);
+    }
+
+    /// <summary>Renames a file so that no start replays or deletes it. Returns the new path.</summary>
+    private string Keep(string name, string suffix)
+    {
         string path = Path.Combine(_path, name);
-        _disk.MoveFile(path, path + DamagedSuffix);
-        StorageLog.JournalDamaged(context.Logger, path + DamagedSuffix, _segments.Count);
+        _disk.MoveFile(path, path + suffix);
+        return path + suffix;
     }
 }

@@ -19,7 +19,7 @@ public sealed class JournalReplayTests
     {
         byte[] records = _bench.Disk.ReadFile(SegmentIn(_bench.Logs[0].DirectoryPath));
         Assert.Equal(ErrorCode.None, _bench.Manager.SetAside(_bench.Logs[0].TopicPartition, out string? stray));
-        for (int i = 0; then == "a reuse of the file" && i < JournalBench.RoundsOfFile; i++)
+        for (int i = 0; then == "a reuse of the file" && i < JournalBench.RoundsOfFile * 3 / 2; i++)
         {
             _bench.Write(_bench.Logs[1..]);
         }
@@ -38,11 +38,7 @@ public sealed class JournalReplayTests
     {
         CrashDisk disk = _bench.AfterPowerCut();
         string folder = _bench.Logs[0].DirectoryPath;
-        foreach (string name in disk.Files(folder).Where(static name => name.EndsWith(".deleted", StringComparison.Ordinal)))
-        {
-            disk.DeleteFile(Path.Combine(folder, name));
-        }
-
+        DeleteNotes(disk, folder);
         using (IDiskFile segment = disk.Open(SegmentIn(folder), create: false))
         {
             segment.Write(Batch.Of(baseOffset: 3, leaderEpoch: 1, prefix: "theirs"), segment.Length);
@@ -54,6 +50,23 @@ public sealed class JournalReplayTests
         Assert.Empty(next.JournalFiles);
     }
 
+    [Fact]
+    public void A_journal_that_other_software_has_skipped_is_kept()
+    {
+        CrashDisk disk = _bench.AfterPowerCut();
+        Array.ForEach(_bench.Logs, log => DeleteNotes(disk, log.DirectoryPath));
+        disk.ReplaceFile($"{JournalBench.Directory}/.kafka_cleanshutdown", """{"version":0,"brokerEpoch":7}""");
+        string used = UsedFileOn(disk);
+        byte[] rounds = disk.ReadFile(used);
+
+        var next = new JournalBench(disk.State);
+        var later = new JournalBench(next.AfterPowerCut().State);
+
+        Assert.Contains(next.Lines.Texts, text => text.Contains($"may exist only in {used}.skipped", StringComparison.Ordinal));
+        Assert.Equal([$"{Path.GetFileName(used)}.skipped"], later.JournalFiles);
+        Assert.Equal(rounds, later.Disk.ReadFile($"{used}.skipped"));
+    }
+
     [Theory]
     [InlineData(1, true)]
     [InlineData(2, false)]
@@ -62,8 +75,7 @@ public sealed class JournalReplayTests
         _bench.Write(_bench.Logs);
         _bench.Write(_bench.Logs);
         CrashDisk disk = _bench.AfterPowerCut();
-        string path = _bench.JournalFiles.Select(static name => Path.Combine(JournalBench.Directory, name))
-            .Single(path => disk.ReadFile(path).AsSpan().ContainsAnyExcept((byte)0));
+        string path = UsedFileOn(disk);
         using (IDiskFile file = disk.Open(path, create: false))
         {
             file.Write("rotten"u8, (round * JournalBench.Block) + 100);
@@ -92,4 +104,16 @@ public sealed class JournalReplayTests
     }
 
     private static string SegmentIn(string folder) => Path.Combine(folder, "00000000000000000000.log");
+
+    /// <summary>Does what Apache Kafka does when it loads a log.</summary>
+    private static void DeleteNotes(CrashDisk disk, string folder)
+    {
+        foreach (string name in disk.Files(folder).Where(static name => name.EndsWith(".deleted", StringComparison.Ordinal)))
+        {
+            disk.DeleteFile(Path.Combine(folder, name));
+        }
+    }
+
+    private string UsedFileOn(CrashDisk disk) => _bench.JournalFiles.Select(static name => Path.Combine(JournalBench.Directory, name))
+        .Single(path => disk.ReadFile(path).AsSpan().ContainsAnyExcept((byte)0));
 }
