@@ -22,7 +22,7 @@ x-environment: &environment
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: HOST:PLAINTEXT,DOCKER:PLAINTEXT,CONTROLLER:PLAINTEXT
   KAFKA_INTER_BROKER_LISTENER_NAME: DOCKER
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
-  # Set all five: without them, groups, transactions or records would depend on a single node.
+  # With these, no topic is created before all three nodes have started.
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3

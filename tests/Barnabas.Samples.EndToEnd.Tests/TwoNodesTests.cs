@@ -24,14 +24,15 @@ public sealed class TwoNodesTests
 
         Assert.Equal("a book", await ReadInGroupAsync(second));
         await using var admin = new AdminClient(new AdminOptions { BootstrapServers = first.Bootstrap });
-        var topics = (await admin.DescribeTopicsAsync(["__consumer_offsets", "__transaction_state"])).EnsureSuccess();
+        var topics = (await admin.DescribeTopicsAsync(["__consumer_offsets", "__transaction_state", "orders"])).EnsureSuccess();
         Assert.All(topics.Values, static topic => Assert.Equal(2, topic.Partitions[0].Replicas.Length));
-        Assert.Contains("get the replication factor 2", first.Log + second.Log);
     }
 
     private static BrokerProcess NewNode()
     {
         var node = new BrokerProcess(BrokerKind.Barnabas) { HasConfigurationFile = false };
+        node.Unset("default.replication.factor");
+        node.Unset("min.insync.replicas");
         node.Unset("offsets.topic.replication.factor");
         node.Unset("transaction.state.log.replication.factor");
         node.Unset("transaction.state.log.min.isr");

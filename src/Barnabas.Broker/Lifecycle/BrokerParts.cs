@@ -166,10 +166,6 @@ internal sealed class BrokerParts
         if (isBroker)
         {
             parts.Add(new BalancerPart(node, links, metadata));
-        }
-
-        if (isKRaft && isBroker && !node.Options.HasConfigurationFile)
-        {
             parts.Add(new TopicGrowthPart(node, metadata));
         }
 
@@ -270,10 +266,7 @@ internal sealed class BrokerParts
         INodeMetadata source = node.Configuration.ZooKeeper.IsMode
             ? new ZooKeeperMetadata(
                 node.Options, node.Current, setup.Links, setup.Prepared, storage.Logs, storage.Withdrawn, storage.Context, tasks, node.NewRandom())
-            : new QuorumMetadata(node.Options, node.Current, setup.Links, setup.Prepared, storage.Logs, storage.Context, tasks, node.NewRandom(), incarnation)
-            {
-                OnSingleNode = () => node.Current.UseOneReplica(node.Options.HasConfigurationFile),
-            };
+            : new QuorumMetadata(node.Options, node.Current, setup.Links, setup.Prepared, storage.Logs, storage.Context, tasks, node.NewRandom(), incarnation);
         return new(node, storage, source, incarnation, tasks);
     }
 }

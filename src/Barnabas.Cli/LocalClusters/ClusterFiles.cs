@@ -13,8 +13,6 @@ namespace Barnabas.Cli.LocalClusters;
 /// <summary>Writes the configuration of a new cluster's nodes, and formats their data directories. Stateless.</summary>
 internal static class ClusterFiles
 {
-    private const int WantedReplicas = 3;
-
     /// <summary>The configuration of a node.</summary>
     /// <param name="id">The node's id, starting at 1.</param>
     /// <param name="nodes">The number of nodes.</param>
@@ -23,8 +21,6 @@ internal static class ClusterFiles
     public static string Configuration(int id, int nodes, int firstPort, string dataDirectory)
     {
         string voters = string.Join(',', Enumerable.Range(1, nodes).Select(voter => string.Create(CultureInfo.InvariantCulture, $"{voter}@localhost:{firstPort + nodes + voter - 1}")));
-        int replicas = Math.Min(nodes, WantedReplicas);
-        int inSync = nodes < WantedReplicas ? 1 : WantedReplicas - 1;
         int consolePort = firstPort + (2 * nodes) + id - 1;
         string console = consolePort > IPEndPoint.MaxPort ? "" : string.Create(CultureInfo.InvariantCulture, $"{HttpService.Automatic}:{consolePort}");
         return string.Create(CultureInfo.InvariantCulture, $"""
@@ -43,15 +39,6 @@ internal static class ClusterFiles
             barnabas.http.listener={console}
 
             log.dirs={dataDirectory.Replace("\\", "\\\\", StringComparison.Ordinal)}
-
-            # How many nodes have a copy of each record, and how many of them must have it before a producer with acks=all hears that it is safe.
-            default.replication.factor={replicas}
-            min.insync.replicas={inSync}
-            offsets.topic.replication.factor={replicas}
-            transaction.state.log.replication.factor={replicas}
-            transaction.state.log.min.isr={inSync}
-            share.coordinator.state.topic.replication.factor={replicas}
-            share.coordinator.state.topic.min.isr={inSync}
 
             """);
     }

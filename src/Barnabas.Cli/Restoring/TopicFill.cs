@@ -45,13 +45,15 @@ internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain c
     /// Returns null if a topic has the name, and the controller was not asked to replace it, or cannot. Ctrl-C must not leave a
     /// replaced topic missing.
     /// </summary>
-    /// <param name="runningBrokers">The topic gets no more replicas.</param>
+    /// <param name="runningBrokers">The topic gets no more replicas, unless a new topic would by default.</param>
     /// <param name="replaced">The topic that the new one replaces in the same operation.</param>
     /// <param name="isTrial">Only checks the request.</param>
     public async Task<Guid?> CreateAsync(int runningBrokers, TopicCondition? replaced, bool isTrial = false)
     {
         int wanted = chain.First.Topic.Partitions[0].Replicas.Count;
-        int replicas = Math.Min(wanted, runningBrokers);
+        int replicas = wanted <= runningBrokers
+            ? wanted
+            : Math.Clamp(await DefaultFactorAsync().ConfigureAwait(false), runningBrokers, wanted);
         List<string> notes = replicas < wanted
             ? [$"{site.Name} gets {Count(replicas, "replica")} instead of {wanted}, because no more brokers are running."]
             : [];
@@ -111,6 +113,13 @@ internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain c
 
         await appender.WaitUntilReleasedAsync().ConfigureAwait(false);
         return appender.Records;
+    }
+
+    /// <summary>The default counts brokers that are down. If the cluster refuses such a topic, the real request reports why.</summary>
+    private async Task<int> DefaultFactorAsync()
+    {
+        var trial = await site.Admin.CreateTopicsAsync([new NewTopic(site.Name)], new AlterationOptions { ValidateOnly = true }).ConfigureAwait(false);
+        return trial[site.Name] is { IsSuccess: true, Value.ReplicationFactor: { } factor } ? factor : 1;
     }
 
     private async Task CopyAsync(TopicAppender appender)

@@ -95,17 +95,20 @@ internal static class ServerProperties
             return;
         }
 
-        // Bitnami's example relies on Kafka's sample file, which advertises the host's name and asks for single replicas.
+        // Bitnami's example relies on Kafka's sample file, which advertises the host's name.
         // Whoever has set the replicas had a working broker at localhost in earlier releases, and keeps it.
         if (environment.ContainsKey("KAFKA_CFG_ZOOKEEPER_CONNECT")
             && BrokerConfiguration.Unchecked(properties).ZooKeeper.IsMode
-            && !SingleNodeReplicas.Keys.Any(properties.ContainsKey))
+            && !properties.Keys.Any(SetsInternalReplicas))
         {
-            SingleNodeDefaults.AddSingleReplicas(properties);
             return;
         }
 
         // Clients reach the published port from outside, by this machine's name.
         properties.TryAdd("advertised.listeners", "PLAINTEXT://localhost:9092");
     }
+
+    private static bool SetsInternalReplicas(string key) => key is "offsets.topic.replication.factor"
+        or "transaction.state.log.replication.factor" or "transaction.state.log.min.isr"
+        or "share.coordinator.state.topic.replication.factor" or "share.coordinator.state.topic.min.isr";
 }

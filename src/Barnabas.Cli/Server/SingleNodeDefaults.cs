@@ -14,7 +14,7 @@ internal static class SingleNodeDefaults
     private const string Listeners = "listeners";
     private const int LocalPort = 9092;
 
-    /// <summary>Makes the node broker and controller unless it uses ZooKeeper. If it names no other node, its internal topics get one replica.</summary>
+    /// <summary>Makes the node broker and controller unless it uses ZooKeeper.</summary>
     public static void AddTo(Dictionary<string, string> properties)
     {
         bool namesZooKeeper = properties.GetValueOrDefault("zookeeper.connect", "").Length > 0;
@@ -29,24 +29,6 @@ internal static class SingleNodeDefaults
         }
 
         properties.TryAdd("process.roles", "broker,controller");
-        var draft = BrokerConfiguration.Unchecked(properties);
-
-        // If a host name leaves it open, the broker decides once it knows the voters.
-        if (draft.ExpectsOtherNodes || BootstrapServers.MayNameOtherNodes(draft) || !BootstrapServers.AreThisNode(draft))
-        {
-            return;
-        }
-
-        AddSingleReplicas(properties);
-    }
-
-    /// <summary>Gives the internal topics one replica, unless the properties say otherwise.</summary>
-    public static void AddSingleReplicas(Dictionary<string, string> properties)
-    {
-        foreach (string key in SingleNodeReplicas.Keys)
-        {
-            properties.TryAdd(key, "1");
-        }
     }
 
     /// <summary>Only this machine's programs can connect, because the broker has no authentication.</summary>

@@ -85,7 +85,7 @@ internal sealed class Admission
 
     private string? ErrorOf(MoveEntry step, PartitionSnapshot partition, DiskSnapshot[] disks)
     {
-        if (step.To.Length < step.From.Length && (step.To.Except(partition.Isr).Any() || step.To.Length < partition.Topic.MinIsr))
+        if (step.To.Length < step.From.Length && (step.To.Except(partition.Isr).Any() || !partition.Topic.Allows(step.To.Length)))
         {
             return "keeps its replicas, because too few of those that would stay are in sync";
         }

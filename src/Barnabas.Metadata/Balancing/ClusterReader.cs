@@ -17,6 +17,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
     private const string TieredBroker = "remote.log.storage.system.enable";
     private const string RemoteStore = "barnabas.remote.storage.url";
     private const sbyte DynamicBrokerSource = 2;
+    private const sbyte DefaultSource = 5;
     private const int MaxTopicsPerRequest = 1000;
 
     /// <summary>ListOffsets of Kafka 4.0. Older brokers may ignore a throttle that is set for the whole cluster.</summary>
@@ -276,6 +277,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
                 BalancingException.ThrowIfFailed(ErrorOf(result), $"read the settings of {name}", result.ErrorMessage);
                 topics[name] = new TopicSnapshot(name, int.Parse(Value(MinIsr) ?? "1", CultureInfo.InvariantCulture))
                 {
+                    IsMinIsrDefault = result.Configs.Exists(static setting => setting is { Name: MinIsr, ConfigSource: DefaultSource }),
                     IsInternal = internals.Contains(name),
                     IsTiered = Value(TieredTopic) == "true",
                     ThrottledLeaders = Items(Throttles.LeaderReplicas),

@@ -89,6 +89,9 @@ internal readonly record struct LogSnapshot(DiskSnapshot Disk, long Bytes, bool 
 
 internal sealed record TopicSnapshot(string Name, int MinIsr = 1)
 {
+    /// <summary>Whether nobody has set <see cref="MinIsr"/>, which then follows the number of replicas.</summary>
+    public bool IsMinIsrDefault { get; init; }
+
     public bool IsInternal { get; init; }
 
     public bool IsTiered { get; init; }
@@ -96,6 +99,9 @@ internal sealed record TopicSnapshot(string Name, int MinIsr = 1)
     public string[] ThrottledLeaders { get; init; } = [];
 
     public string[] ThrottledFollowers { get; init; } = [];
+
+    /// <summary>Whether a partition with so few replicas could meet a minimum that somebody has set.</summary>
+    public bool Allows(int replicas) => IsMinIsrDefault || replicas >= MinIsr;
 }
 
 internal sealed record PartitionSnapshot(TopicSnapshot Topic, int Index, int[] Replicas, int[] Isr, int Leader)

@@ -116,7 +116,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
             return "is not healed, because its topic is excluded";
         }
 
-        if (factor < p.Sites.Count && factor < partition.Topic.MinIsr)
+        if (factor < p.Sites.Count && !partition.Topic.Allows(factor))
         {
             return $"would have fewer replicas than its min.insync.replicas of {partition.Topic.MinIsr}. Lower that first";
         }

@@ -54,7 +54,7 @@ internal sealed class Controller
         _partitions = new PartitionControl(assignment, _epochs);
         _isrs = new IsrControl(rules);
         _elections = new ElectionControl(options, rules, _index);
-        _reassignments = new ReassignmentControl(rules, assignment);
+        _reassignments = new ReassignmentControl(rules, assignment, _configs.TopicDefaults);
         _directories = new DirectoryControl(rules, leadership);
         _features = new FeatureControl(options);
         _cluster = new ClusterControl(options, _sessions, leadership, _epochs);

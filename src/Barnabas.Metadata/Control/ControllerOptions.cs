@@ -21,14 +21,14 @@ internal sealed record ControllerOptions
     /// <summary>num.partitions</summary>
     public int DefaultPartitions { get; init; } = 1;
 
-    /// <summary>default.replication.factor</summary>
-    public short DefaultReplicationFactor { get; init; } = 1;
+    /// <summary>default.replication.factor; null if it is not set.</summary>
+    public short? DefaultReplicationFactor { get; init; }
 
     /// <summary>The maximum number of replicas per partition, regardless of the number of brokers.</summary>
     public short MaxReplicationFactor { get; init; } = short.MaxValue;
 
-    /// <summary>min.insync.replicas</summary>
-    public int MinInSyncReplicas { get; init; } = 1;
+    /// <summary>min.insync.replicas; null if it is not set.</summary>
+    public int? MinInSyncReplicas { get; init; }
 
     /// <summary>delete.topic.enable</summary>
     public bool DeleteTopicEnabled { get; init; } = true;

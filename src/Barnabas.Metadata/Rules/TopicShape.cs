@@ -17,7 +17,7 @@ internal sealed record TopicShape(string Name, int Partitions, int Replicas, IRe
     private const string LocalPrefix = "local.";
     private const decimal FollowsTotal = -2;
 
-    /// <summary>The values that the topic inherits. A change that leaves the settings alone does not need them.</summary>
+    /// <summary>The values that the topic inherits. A change that leaves the settings and the replicas alone does not need them.</summary>
     public Func<string, string?> Defaults { get; init; } = static _ => null;
 
     /// <summary>The mark of a restore or a mirror that writes to the topic; null if there is none.</summary>
@@ -43,6 +43,7 @@ internal sealed record TopicShape(string Name, int Partitions, int Replicas, IRe
         NameKey => Name,
         PartitionsKey => $"{Partitions}",
         ReplicasKey => $"{Replicas}",
+        DefaultReplicas.MinInSyncKey => Setting(key) ?? $"{DefaultReplicas.MinInSyncOf(Replicas)}",
         "segment.bytes" => Setting("internal.segment.bytes") ?? Setting(key),
         "local.retention.ms" or "local.retention.bytes" when ValueDemand.NumberOf(Setting(key)) == FollowsTotal =>
             Setting(key[LocalPrefix.Length..]),

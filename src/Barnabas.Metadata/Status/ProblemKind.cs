@@ -9,6 +9,9 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     /// <inheritdoc cref="TopicsBreakRules"/>
     public const string TopicsUnflushed = "topics-unflushed";
 
+    /// <inheritdoc cref="TopicsBreakRules"/>
+    public const string TopicsAcknowledgeOneCopy = "topics-acknowledge-one-copy";
+
     private static readonly List<ProblemKind> Declared = [];
 
     public static readonly ProblemKind NoQuorum = Critical("no-quorum");

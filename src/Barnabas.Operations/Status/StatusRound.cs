@@ -58,7 +58,7 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         Problem[] reported = [.. reports.SelectMany(static report => report.Problems).Select(Problem.Of)];
         var facts = new ClusterFacts(brokers, partitions)
         {
-            Reported = [.. reported.Where(static problem => problem.Code != ProblemKind.TopicsUnflushed), .. disks],
+            Reported = [.. reported.Where(static problem => !Notice.IsOne(problem)), .. disks],
             DownSinceMs = whole.DownBrokers.ToDictionary(static down => down.BrokerId, static down => StatusField.TimeOf(down.SinceMs)),
             LacksController = controller.IsMissing,
             LastHeartbeatMs = StatusField.TimeOf(ReportOf(source)?.LastHeartbeatMs ?? -1),
@@ -70,7 +70,10 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
         {
             Unchecked = [.. _unchecked.Distinct()],
             Unsupported = [.. _unsupported, .. _unchecked.Where(static gap => gap.EndsWith($"{StatusWords.OtherSoftware}.", StringComparison.Ordinal))],
-            Notices = [.. Notice.OfInternalTopics(metadata, metadata.Brokers.Count), .. Notice.OfRules(whole), .. Notice.OfUnflushed(reported)],
+            Notices =
+            [
+                .. Notice.OfSingleReplicas(metadata), .. Notice.OfSingleCopies(reported), .. Notice.OfRules(whole), .. Notice.OfUnflushed(reported),
+            ],
             ClusterId = metadata.ClusterId,
             TimeMs = nowMs,
             Source = source,
@@ -132,7 +135,7 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
 
     private Task<Attempt<StatusReply>> AskAsync(int broker, bool isForCluster)
     {
-        var query = new StatusQuery { IsForCluster = isForCluster, WithTraffic = withTraffic, WithRestores = true, WithUnflushed = !isForCluster };
+        var query = new StatusQuery { IsForCluster = isForCluster, WithTraffic = withTraffic, WithRestores = true, WithNotices = !isForCluster };
         var request = StatusField.RequestOf(query);
         return calls.AskAsync<DescribeClusterResponse, StatusReply>(broker, ApiKey.DescribeCluster, _ => request, StatusField.ReplyIn);
     }

@@ -34,6 +34,7 @@ internal static class NodeProperties
             ["offsets.topic.replication.factor"] = "1",
             ["offsets.topic.num.partitions"] = "4",
             ["transaction.state.log.num.partitions"] = "4",
+            ["transaction.state.log.replication.factor"] = "1",
             ["share.coordinator.state.topic.num.partitions"] = "4",
             ["share.coordinator.state.topic.replication.factor"] = "1",
             ["share.coordinator.state.topic.min.isr"] = "1",

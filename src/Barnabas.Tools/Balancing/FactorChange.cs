@@ -41,7 +41,7 @@ internal static class FactorChange
         await work.RequireRightsAsync(plan).ConfigureAwait(false);
 
         // In this order the minimum is never above the number of replicas.
-        await SetMinimumAsync(topics.FindAll(topic => MinimumOf(topic) < topic.MinIsr)).ConfigureAwait(false);
+        await SetMinimumAsync(topics.FindAll(topic => MinimumOf(topic) < InheritedBy(topic))).ConfigureAwait(false);
         Round last = await work.ExecuteAsync(cluster, goals).ConfigureAwait(false);
         run.Results.Tell($"The replication factor of {BalanceText.Count(topics.Count, "topic")} is {factor}.");
         if (last.Cluster.Partitions.Values.FirstOrDefault(WouldRefuseWrites) is { } weak)
@@ -50,14 +50,22 @@ internal static class FactorChange
                 $"min.insync.replicas was not raised, because {weak.Name} has too few replicas in sync. Run this again when they are back.");
         }
 
-        await SetMinimumAsync(topics.FindAll(topic => MinimumOf(topic) > topic.MinIsr)).ConfigureAwait(false);
+        await SetMinimumAsync(topics.FindAll(IsRaised)).ConfigureAwait(false);
+
+        // What the topic has after the change, unless this command sets the key.
+        int InheritedBy(TopicSnapshot topic) => topic.IsMinIsrDefault ? DefaultReplicas.MinInSyncOf(factor) : topic.MinIsr;
 
         // An internal topic keeps the minimum that it was created with, which on a single node is 1.
         int MinimumOf(TopicSnapshot topic) =>
-            minIsr ?? Math.Max(topic.MinIsr, factor >= 3 && (topic.IsInternal || topic.Name is "_schemas" or "__remote_log_metadata") ? 2 : 1);
+            minIsr ?? Math.Max(
+                InheritedBy(topic),
+                topic.IsInternal || topic.Name is "_schemas" or "__remote_log_metadata" ? DefaultReplicas.MinInSyncOf(factor) : 1);
+
+        // A value that was asked for is stored even if the default will be the same, because Apache Kafka's default is not.
+        bool IsRaised(TopicSnapshot topic) => MinimumOf(topic) > InheritedBy(topic) || minIsr > topic.MinIsr;
 
         bool WouldRefuseWrites(PartitionSnapshot p) =>
-            factors.ContainsKey(p.Topic.Name) && MinimumOf(p.Topic) > Math.Max(p.Topic.MinIsr, p.Isr.Length);
+            factors.ContainsKey(p.Topic.Name) && IsRaised(p.Topic) && MinimumOf(p.Topic) > p.Isr.Length;
 
         async Task SetMinimumAsync(List<TopicSnapshot> changing)
         {

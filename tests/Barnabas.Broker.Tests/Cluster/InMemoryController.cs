@@ -1,7 +1,9 @@
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Metadata;
+using Barnabas.Broker.Topics;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
@@ -9,6 +11,7 @@ using Barnabas.Metadata.Records;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Tests.Cluster;
 
@@ -35,6 +38,7 @@ internal sealed class InMemoryController : IClusterController
                 ClusterId = Identity.ClusterId,
                 QuorumNodeIds = [NodeId],
                 DefaultPartitions = _file.NumPartitions,
+                MinInSyncReplicas = _file.TopicDefaults.MinInSyncReplicas,
                 DeleteTopicEnabled = _file.DeleteTopicEnable,
             },
             new ControllerConfigValidator(_file),
@@ -44,6 +48,10 @@ internal sealed class InMemoryController : IClusterController
     }
 
     public MetadataImage Image => _controller.Image;
+
+    /// <summary>Creates topics here for a broker with this configuration.</summary>
+    public AutoTopicCreation CreationFor(Func<BrokerConfiguration> configuration, ILogger log) => new(
+        this, new ChangeLog(log), configuration, name => Task.FromResult(InternalTopicSettings.Find(name, configuration())), TimeProvider.System, log);
 
     /// <summary>What the broker would make of its file and the dynamic values.</summary>
     public BrokerConfiguration Configuration =>

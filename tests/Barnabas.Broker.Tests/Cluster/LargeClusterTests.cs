@@ -48,7 +48,7 @@ public sealed class LargeClusterTests
         using var directory = new TemporaryDirectory();
         var storage = new StorageContext(TimeProvider.System, new Random(1));
         using var logs = LogManager.Open(new LogManagerOptions { LogDirectories = [directory.Path], Context = storage });
-        var publisher = new AbsencePublisher(1, logs, new PartitionTable(), new BrokerArrivals(_time));
+        var publisher = new AbsencePublisher(1, logs, new PartitionTable(), new RecentDeletions(() => _first.Image, _time));
         publisher.OnMetadataChange(_first);
         MetadataChange change = Change([Broker(15)]);
 

@@ -135,7 +135,6 @@ public sealed class AlterConfigsHandlersTests
     [InlineData(Broker, "1", "num.io.threads", Append, "4", ErrorCode.InvalidConfig, "Config value append is not allowed for config key: num.io.threads")]
     [InlineData(Broker, "1", "nope", Append, "x", ErrorCode.InvalidConfig, "Unknown config name: nope")]
     [InlineData(Broker, "1", "min.insync.replicas", Set, "2", ErrorCode.InvalidConfig, "Broker-level min.insync.replicas cannot be altered while ELR is enabled.")]
-    [InlineData(Broker, "", "min.insync.replicas", Delete, null, ErrorCode.InvalidConfig, "Cluster-level min.insync.replicas cannot be removed while ELR is enabled.")]
     [InlineData(BrokerLogger, "1", "other", Set, "INFO", ErrorCode.InvalidConfig, "Logger other does not exist!")]
     [InlineData(BrokerLogger, "1", "root", Delete, null, ErrorCode.InvalidRequest, "Removing the log level of the root logger is not allowed")]
     [InlineData(BrokerLogger, "1", "root", Set, "info", ErrorCode.InvalidConfig, "Cannot set the log level of root to info as it is not a supported log level. Valid log levels are DEBUG, ERROR, FATAL, INFO, TRACE, WARN")]

@@ -14,7 +14,7 @@ public sealed class TopicConfigurationTests
     [Fact]
     public void Defaults_are_those_of_the_table()
     {
-        foreach (ConfigEntry entry in Broker.TopicDefaults.Describe())
+        foreach (ConfigEntry entry in Broker.TopicDefaults.Describe(defaultMinInSync: 1))
         {
             Assert.Equal(ConfigTable.Topic[entry.Name].DefaultText, entry.Value);
             Assert.Equal(ConfigSource.Default, entry.Source);
@@ -114,7 +114,7 @@ public sealed class TopicConfigurationTests
 
         Assert.Equal((1048576, 2), (topic.Log.SegmentBytes, topic.MinInSyncReplicas));
         Assert.Equal(CleanupPolicy.Compact | CleanupPolicy.Delete, topic.Log.CleanupPolicy);
-        ConfigEntry segment = topic.Describe().Single(entry => entry.Name == "segment.bytes");
+        ConfigEntry segment = topic.Describe(defaultMinInSync: 1).Single(entry => entry.Name == "segment.bytes");
         Assert.Equal(ConfigSource.DynamicTopic, segment.Source);
         Assert.Equal(
             [
@@ -122,7 +122,7 @@ public sealed class TopicConfigurationTests
                 new("log.segment.bytes", "1073741824", ConfigSource.Default),
             ],
             segment.Synonyms);
-        ConfigEntry replicas = topic.Describe().Single(entry => entry.Name == "min.insync.replicas");
+        ConfigEntry replicas = topic.Describe(defaultMinInSync: 1).Single(entry => entry.Name == "min.insync.replicas");
         Assert.Equal((ConfigSource.StaticBroker, "2"), (replicas.Source, replicas.Value));
     }
 
@@ -130,7 +130,7 @@ public sealed class TopicConfigurationTests
     public void A_synonym_in_another_unit_is_not_listed_above_the_key_itself()
     {
         BrokerConfiguration broker = BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1", ["log.retention.hours"] = "1" });
-        ConfigEntry retention = broker.TopicDefaults.Describe().Single(entry => entry.Name == "retention.ms");
+        ConfigEntry retention = broker.TopicDefaults.Describe(defaultMinInSync: 1).Single(entry => entry.Name == "retention.ms");
         Assert.Equal("3600000", retention.Value);
         Assert.Empty(retention.Synonyms);
     }
@@ -139,7 +139,7 @@ public sealed class TopicConfigurationTests
     public void An_internal_segment_size_needs_no_lower_bound()
     {
         Assert.Equal(100, Broker.ForTopic(new Dictionary<string, string> { ["internal.segment.bytes"] = "100" }).Log.SegmentBytes);
-        Assert.DoesNotContain(Broker.TopicDefaults.Describe(), entry => entry.Name == "internal.segment.bytes");
+        Assert.DoesNotContain(Broker.TopicDefaults.Describe(defaultMinInSync: 1), entry => entry.Name == "internal.segment.bytes");
     }
 
     [Theory]
@@ -172,7 +172,7 @@ public sealed class TopicConfigurationTests
 
     [Fact]
     public void A_duplicate_in_a_list_is_dropped() =>
-        Assert.Equal("compact", Broker.ForTopic(new Dictionary<string, string> { ["cleanup.policy"] = "compact, compact" }).Describe().Single(entry => entry.Name == "cleanup.policy").Value);
+        Assert.Equal("compact", Broker.ForTopic(new Dictionary<string, string> { ["cleanup.policy"] = "compact, compact" }).Describe(defaultMinInSync: 1).Single(entry => entry.Name == "cleanup.policy").Value);
 
     [Fact]
     public void Compaction_lags_may_not_cross() => Assert.Equal(

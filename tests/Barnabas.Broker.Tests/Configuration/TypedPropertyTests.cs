@@ -62,7 +62,6 @@ public sealed class TypedPropertyTests
     private static readonly string[] Derived =
     [
         "Errors", "UnknownKeys", "KeysNotActedOn", "DynamicKeysNotActedOn", "IsBroker", "IsController", "IsSingleNode", "ExpectsOtherNodes", "ControllerListenerNames", "InterBrokerListenerName",
-        "TransactionStateLogMinInSync",
     ];
 
     public static TheoryData<string> OfBroker => [.. PlainProperties(typeof(BrokerConfiguration)).Except(Derived)];

@@ -82,7 +82,7 @@ public sealed class FormingTests : IAsyncDisposable
     {
         var configuration = OptionsOf(1, ClusterId, ["controller.quorum.bootstrap.servers=1@node-1:9093,2@node-2:9093,3@node-3:9093"]).Configuration;
 
-        Assert.Equal((false, false, 3), (configuration.IsSingleNode, BootstrapServers.AreThisNode(configuration), configuration.TransactionStateLogReplicationFactor));
+        Assert.Equal((false, false), (configuration.IsSingleNode, BootstrapServers.AreThisNode(configuration)));
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Changes;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Topics;
@@ -37,6 +36,6 @@ public sealed class AutoTopicCreationTests
     private AutoTopicCreation CreationOf(string key, string value)
     {
         var configuration = BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1", [key] = value });
-        return new(_controller, new ChangeLog(_log), _ => Task.FromResult(configuration), TimeProvider.System, _log);
+        return _controller.CreationFor(() => configuration, _log);
     }
 }

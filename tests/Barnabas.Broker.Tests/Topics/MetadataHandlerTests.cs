@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Barnabas.Broker.Changes;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Requests;
@@ -282,8 +281,7 @@ public sealed class MetadataHandlerTests
     private MetadataHandler Handler(InMemoryController? controller = null)
     {
         var asked = controller ?? _controller;
-        var creation = new AutoTopicCreation(
-            asked, new ChangeLog(NullLogger.Instance), _ => Task.FromResult(asked.Configuration), TimeProvider.System, NullLogger.Instance);
+        var creation = asked.CreationFor(() => asked.Configuration, NullLogger.Instance);
         return new(InMemoryController.Identity, () => asked.Image, () => asked.Configuration, creation);
     }
 }

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Changes;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Embedding;
@@ -125,8 +124,7 @@ public sealed class RecentDeletionsTests
 
     private async Task<List<ErrorCode>> AskAsync(params string[] names)
     {
-        var creation = new AutoTopicCreation(
-            _controller, new ChangeLog(NullLogger.Instance), _ => Task.FromResult(_controller.Configuration), TimeProvider.System, NullLogger.Instance);
+        var creation = _controller.CreationFor(() => _controller.Configuration, NullLogger.Instance);
         var handler = new MetadataHandler(
             InMemoryController.Identity, () => _controller.Image, () => _controller.Configuration, creation)
         {

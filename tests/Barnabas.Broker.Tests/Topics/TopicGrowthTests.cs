@@ -15,9 +15,7 @@ public sealed class TopicGrowthTests
     public async Task Topic_gains_its_replicas_and_its_minimum_when_late_brokers_join()
     {
         await using var site = await QuorumSite.StartAsync();
-        var time = new ShiftedTime();
         KafkaBroker first = await StartAsync(1);
-        time.Skip(30);
         await Wait.UntilAsync(async () =>
         {
             await ZooKeeperSite.CallAsync(first, new FindCoordinatorRequest { Key = "billing", KeyType = 1 }, 3);
@@ -33,10 +31,7 @@ public sealed class TopicGrowthTests
         var preferred = first.Image.Topics.Find(Topic)!.Partitions.Select(static partition => partition.Replicas[0]);
         Assert.Equal([1, 1, 2, 2, 3, 3], preferred.Order());
 
-        Task<KafkaBroker> StartAsync(int id) => site.StartBrokerAsync(
-            id,
-            adjust: options => options with { HasConfigurationFile = false, Time = time },
-            settings: "transaction.state.log.num.partitions=6");
+        Task<KafkaBroker> StartAsync(int id) => site.StartBrokerAsync(id, settings: "transaction.state.log.num.partitions=6");
 
         (int InSync, string Minimum) State() => (
             first.Image.Topics.Find(Topic)!.Partitions.Min(static partition => partition.Isr.Length),
@@ -44,13 +39,30 @@ public sealed class TopicGrowthTests
     }
 
     [Fact]
+    public async Task Topic_gains_its_replicas_in_ZooKeeper_mode()
+    {
+        await using var site = await ZooKeeperSite.StartAsync();
+        KafkaBroker first = await StartAsync(1);
+        await ZooKeeperSite.CallAsync(first, new FindCoordinatorRequest { Key = "billing", KeyType = 1 }, 3);
+        await QuorumSite.UntilAsync(() => first.Image.Topics.Find(Topic) is not null);
+
+        await StartAsync(2);
+        await StartAsync(3);
+
+        await QuorumSite.UntilAsync(() => TopicGrowth.MarkOf(Topic, first.Image) is null);
+        Assert.All(first.Image.Topics.Find(Topic)!.Partitions, static partition => Assert.Equal(3, partition.Isr.Length));
+        Assert.Equal("2", first.Image.Configurations.OfTopic(Topic)["min.insync.replicas"]);
+
+        Task<KafkaBroker> StartAsync(int id) => site.StartBrokerAsync(id, "transaction.state.log.num.partitions=3");
+    }
+
+    [Fact]
     public async Task Growth_that_waits_for_a_dead_broker_says_so()
     {
         await using var site = await QuorumSite.StartAsync();
         var log = new LogLines();
-        var first = await site.StartBrokerAsync(1, adjust: options => options with { HasConfigurationFile = false, Logging = log });
+        var first = await site.StartBrokerAsync(1, adjust: options => options with { Logging = log });
         await QuorumSite.CreateTopicAsync(first, Topic, 1);
-        await QuorumSite.UntilAsync(() => TopicGrowth.MarkOf(Topic, first.Image) == 1);
         await ZooKeeperSite.CallAsync(first, TopicGrowth.Mark(Topic, 2), 1);
         await (await site.StartBrokerAsync(2)).StopAsync();
 
@@ -61,7 +73,7 @@ public sealed class TopicGrowthTests
     }
 
     [Theory]
-    [InlineData(1, null, "mark 1")]
+    [InlineData(1, null, null)]
     [InlineData(1, 1, null)]
     [InlineData(2, 1, "2 replicas")]
     [InlineData(5, 1, "3 replicas")]

@@ -2,7 +2,9 @@ using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Loggers;
+using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Features;
+using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Raft.Formatting;
 using Barnabas.Storage.Context;
@@ -33,7 +35,13 @@ internal sealed class EmbeddedNode(bool needsFiles = false) : Node
     {
         var configuration = BrokerConfiguration.Parse(Settings);
         var random = new Random();
-        var features = BootstrapRecords.Create(MetadataVersion.FromName(Release)!);
+        List<VersionedRecord> features = [.. BootstrapRecords.Create(MetadataVersion.FromName(Release)!)];
+        if (MetadataImage.Empty.After(features).Features.IsElrEnabled)
+        {
+            // Apache Kafka's controller stores its default, and responses show that.
+            ConfigControl.AddElrSafetyRecords(MetadataImage.Empty, configuration.MinInSyncReplicas, features);
+        }
+
         new StorageFormatter(new StorageContext(TimeProvider.System, random) { Disk = _disk }, random).Format(new FormatOptions
         {
             LogDirectories = [.. configuration.LogDirs],

@@ -15,6 +15,12 @@ internal sealed class ApacheNode(string version = "4.3") : Node
     {
         var kind = Enum.GetValues<BrokerKind>().First(kind => kind != BrokerKind.Barnabas && kind.Version() == version);
         _process = new BrokerProcess(kind, null, [.. Settings.Select(static setting => (setting.Key, setting.Value))]) { Port = Port };
+        foreach (string key in ((string[])["default.replication.factor", "min.insync.replicas"]).Except(Settings.Keys))
+        {
+            // Responses would show these keys as set.
+            _process.Unset(key);
+        }
+
         return _process.StartAsync();
     }
 

@@ -54,13 +54,17 @@ public sealed class ConfigChangeTests
     }
 
     [Fact]
-    public void Min_insync_replicas_of_the_cluster_stays_while_elr_needs_it()
+    public void Min_insync_replicas_is_cluster_wide_with_elr_and_goes_only_on_request()
     {
         var controller = new TestController();
-        Assert.Equal("1", controller.Image.Configurations.Of(ConfigResource.ClusterDefault)["min.insync.replicas"]);
-        Assert.Equal(ErrorCode.InvalidConfig, Alter(controller, "", ConfigResourceType.Broker, ("min.insync.replicas", ConfigOperation.Delete, null)).Item1);
         Assert.Equal(ErrorCode.InvalidConfig, Alter(controller, "1", ConfigResourceType.Broker, ("min.insync.replicas", ConfigOperation.Set, "2")).Item1);
         Assert.Equal(ErrorCode.None, Alter(controller, "", ConfigResourceType.Broker, ("min.insync.replicas", ConfigOperation.Set, "2")).Item1);
+
+        var without = new AlterConfigsRequest { Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = "" }] };
+        Assert.Equal(ErrorCode.InvalidConfig, controller.Apply(controller.Controller.AlterConfigs(without)).Responses[0].ErrorCode);
+
+        Assert.Equal(ErrorCode.None, Alter(controller, "", ConfigResourceType.Broker, ("min.insync.replicas", ConfigOperation.Delete, null)).Item1);
+        Assert.Empty(controller.Image.Configurations.Of(ConfigResource.ClusterDefault));
     }
 
     private static TestController WithTopic()

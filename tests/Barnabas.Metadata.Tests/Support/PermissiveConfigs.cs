@@ -16,5 +16,6 @@ internal sealed class PermissiveConfigs : IConfigValidator
 
     public string? Default(ConfigResourceType type, string name) => name == "list" ? "a,b" : null;
 
-    public List<CreateTopicsResponse.CreatableTopicConfigs> DescribeTopic(ConfigurationsImage configurations, IReadOnlyDictionary<string, string> overrides) => [];
+    public List<CreateTopicsResponse.CreatableTopicConfigs> DescribeTopic(
+        ConfigurationsImage configurations, IReadOnlyDictionary<string, string> overrides, int? defaultMinInSync) => [];
 }

@@ -56,6 +56,9 @@ internal sealed class TestController
     /// <summary>What each broker reports in its heartbeats. One without an entry cannot report, like Apache Kafka's.</summary>
     public Dictionary<int, List<LogReport>> Reports { get; } = [];
 
+    /// <summary>The brokers that register as requiring two of three replicas by default. The others are like Apache Kafka's.</summary>
+    public HashSet<int> WithDefaultMinInSync { get; } = [];
+
     public long NowMs { get; set; } = 1_000_000;
 
     public ControllerContext Context => new(NowMs, Log.Count);
@@ -91,6 +94,11 @@ internal sealed class TestController
         foreach ((string name, VersionRange range) in SupportedFeatures.All)
         {
             request.Features.Add(new BrokerRegistrationRequest.Feature { Name = name, MinSupportedVersion = range.Min, MaxSupportedVersion = range.Max });
+        }
+
+        if (WithDefaultMinInSync.Contains(id))
+        {
+            request.Features.Add(new BrokerRegistrationRequest.Feature { Name = DefaultReplicas.MinInSyncFeature, MaxSupportedVersion = 1 });
         }
 
         return Apply(Controller.RegisterBroker(request, Context));

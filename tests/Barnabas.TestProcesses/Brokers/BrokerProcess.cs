@@ -254,11 +254,12 @@ public sealed class BrokerProcess : IAsyncDisposable
 
     public string WriteConfiguration()
     {
+        string onlyVoter = $"1@127.0.0.1:{ControllerPort}";
         var values = new Dictionary<string, string?>
         {
             ["process.roles"] = "broker,controller",
             ["node.id"] = "1",
-            ["controller.quorum.voters"] = $"1@127.0.0.1:{ControllerPort}",
+            ["controller.quorum.voters"] = onlyVoter,
             ["listeners"] = $"PLAINTEXT://127.0.0.1:{Port},CONTROLLER://127.0.0.1:{ControllerPort}",
             ["advertised.listeners"] = $"PLAINTEXT://127.0.0.1:{Port}",
             ["controller.listener.names"] = "CONTROLLER",
@@ -274,6 +275,13 @@ public sealed class BrokerProcess : IAsyncDisposable
         foreach (var (key, value) in _settings)
         {
             values[key] = value;
+        }
+
+        // The nodes of a cluster may be of either kind, so all get Apache Kafka's defaults for replicas.
+        if (values["controller.quorum.voters"] != onlyVoter)
+        {
+            values.TryAdd("default.replication.factor", "1");
+            values.TryAdd("min.insync.replicas", "1");
         }
 
         string path = Path.Combine(Directory, "server.properties");

@@ -51,10 +51,16 @@ public sealed class StartScriptTests
         string topics = $"bin/kafka-topics.sh --bootstrap-server localhost:{ports["19092"]} --topic orders";
         await using var creating = checkout.Start($"{topics} --create");
         (await creating.EndAsync()).Succeeded();
-        await Until.ReachedAsync("the topic has three replicas, of which two must have each record", async () =>
+        await Until.ReachedAsync("the topic has three replicas", async () =>
         {
             await using var describing = checkout.Start($"{topics} --describe");
-            return Regex.IsMatch((await describing.EndAsync()).Out, @"(?s)min.insync.replicas=2.*Isr: \d,\d,\d");
+            return Regex.IsMatch((await describing.EndAsync()).Out, @"Isr: \d,\d,\d");
+        });
+        await Until.ReachedAsync("two of them must have each record", async () =>
+        {
+            await using var describing = checkout.Start(
+                $"bin/kafka-configs.sh --bootstrap-server localhost:{ports["19092"]} --describe --all --topic orders");
+            return (await describing.EndAsync()).Out.Contains(" min.insync.replicas=2", StringComparison.Ordinal);
         });
 
         RealTool Start(int id) => checkout.Start(

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Topics;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Consuming;
@@ -53,12 +54,15 @@ public sealed class GrowingTests : IAsyncDisposable
 
         await Poll.UntilAsync("three voters", Bound, async () =>
             (await RunAsync("metadata-quorum", 1, "describe --replication")).Lines.Count(static line => line.Contains("Follower")) == 2);
-        var grown = await RunAsync("topics", 1, "--alter --topic .* --replication-factor 3");
-        Assert.Contains("__consumer_offsets now has min.insync.replicas=2.", grown.Lines);
+        await Poll.UntilAsync("the internal topics have grown", Bound, () => TopicGrowth.MarkOf("__consumer_offsets", first.Image) is null);
+        await RunAsync("topics", 1, "--alter --topic .* --replication-factor 3");
 
-        await RunAsync("configs", 1, "--alter --entity-type brokers --entity-default --add-config min.insync.replicas=2");
-        await Poll.UntilAsync("the broker has the new default", Bound, async () =>
-            (await RunAsync("topics", 1, "--describe --topic grown")).Out.Contains("min.insync.replicas=2", StringComparison.Ordinal));
+        await RunAsync("configs", 1, "--alter --broker-defaults --delete-config min.insync.replicas");
+        foreach (string topic in (string[])["grown", "__consumer_offsets"])
+        {
+            await Poll.UntilAsync($"{topic} needs two replicas in sync", Bound, async () =>
+                (await RunAsync("configs", 1, $"--describe --all --topic {topic}")).Out.Contains(" min.insync.replicas=2", StringComparison.Ordinal));
+        }
 
         await first.StopAsync();
         Directory.Delete(Path.Combine(_directory.Path, "data"), recursive: true);

@@ -45,6 +45,9 @@ public sealed class ToolsCluster : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var configuration = new Dictionary<string, string>(_settings.ToDictionary()) { ["log.retention.ms"] = "", ["group.share.assignment.interval.ms"] = "" };
+
+        // Apache Kafka stores this value for a new cluster, and the tools show it.
+        configuration.TryAdd("min.insync.replicas", "1");
         if (_directory is { } parent)
         {
             configuration["log.dirs"] = $"{parent}/a,{parent}/b";

@@ -13,35 +13,15 @@ public sealed class ContainerImagesTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Theory]
-    [InlineData(1, "controller.quorum.voters=1@a:9093")]
-    [InlineData(1, "controller.quorum.bootstrap.servers=a:9093")]
-    [InlineData(3, "controller.quorum.voters=1@a:9093,2@b:9093")]
-    [InlineData(3, "controller.quorum.bootstrap.servers=a:9093,b:9093")]
-    [InlineData(3, "controller.quorum.voters=9@b:9093", "process.roles=broker", "listeners=PLAINTEXT://a:9092")]
-    public void Internal_topics_have_one_copy_only_if_no_other_node_is_named(short copies, params string[] quorum)
-    {
-        string[] settings = ["listeners=PLAINTEXT://a:9092,CONTROLLER://a:9093", "controller.listener.names=CONTROLLER", .. quorum];
-        string[] variables =
-            [.. settings.Select(static line => line.Split('=')).Select(static pair => $"KAFKA_{pair[0].ToUpperInvariant().Replace('.', '_')}={pair[1]}")];
-
-        Assert.All([Read(variables), ServerProperties.Read(null, settings, environment: null)], properties =>
-        {
-            var node = BrokerConfiguration.Parse(properties);
-            Assert.Equal((copies, copies), (node.OffsetsTopicReplicationFactor, node.TransactionStateLogReplicationFactor));
-            Assert.Equal(copies == 1 ? 1 : 2, node.TransactionStateLogMinInSync);
-        });
-    }
-
-    [Theory]
-    [InlineData(3, "PLAINTEXT://localhost:9092", "KAFKA_ZOOKEEPER_CONNECT=zk:2181")]
-    [InlineData(1, null, "KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181")]
-    [InlineData(1, "PLAINTEXT://localhost:9092", "KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181", "KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR=1")]
-    [InlineData(3, "PLAINTEXT://a:9092", "KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181", "KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://a:9092")]
-    public void ZooKeeper_without_roles_means_ZooKeeper_mode_and_a_generated_id(int replicas, string? advertised, params string[] variables)
+    [InlineData("PLAINTEXT://localhost:9092", "KAFKA_ZOOKEEPER_CONNECT=zk:2181")]
+    [InlineData(null, "KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181")]
+    [InlineData("PLAINTEXT://localhost:9092", "KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181", "KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR=1")]
+    [InlineData("PLAINTEXT://a:9092", "KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181", "KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://a:9092")]
+    public void ZooKeeper_without_roles_means_ZooKeeper_mode_and_a_generated_id(string? advertised, params string[] variables)
     {
         var properties = Read(variables);
         var node = BrokerConfiguration.Parse(properties);
-        Assert.Equal((true, -1, replicas), (node.ZooKeeper.IsMode, node.NodeId, node.OffsetsTopicReplicationFactor));
+        Assert.Equal((true, -1), (node.ZooKeeper.IsMode, node.NodeId));
         Assert.Equal(advertised, properties.GetValueOrDefault("advertised.listeners"));
     }
 
@@ -149,14 +129,6 @@ public sealed class ContainerImagesTests : IDisposable
         Mount("/var/lib/kafka/data/meta.properties");
         Assert.Equal($"{_root}/var/lib/kafka/data", Read()["log.dirs"]);
         Assert.Contains("this node's data is in", Assert.Throws<ConfigurationException>(() => Read($"KAFKA_CFG_LOG_DIRS={_root}/empty")).Message);
-    }
-
-    [Fact]
-    public void Node_that_listens_everywhere_and_names_another_keeps_three_copies()
-    {
-        var node = BrokerConfiguration.Parse(Read(
-            "KAFKA_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093", "KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER", "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=192.0.2.1:9093"));
-        Assert.Equal((3, 3), (node.OffsetsTopicReplicationFactor, node.TransactionStateLogReplicationFactor));
     }
 
     [Fact]

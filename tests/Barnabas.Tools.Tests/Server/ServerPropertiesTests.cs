@@ -15,7 +15,7 @@ public sealed class ServerPropertiesTests : IDisposable
         var configuration = BrokerConfiguration.Parse(ServerProperties.Read(null, ["num.partitions=3"], environment: null));
         Assert.True(configuration.IsSingleNode);
         Assert.Equal("localhost", Assert.Single(configuration.Listeners).Host);
-        Assert.Equal((1, 3), (configuration.OffsetsTopicReplicationFactor, configuration.NumPartitions));
+        Assert.Equal(3, configuration.NumPartitions);
         Assert.Equal("barnabas", Path.GetFileName(Assert.Single(configuration.LogDirs)));
     }
 

@@ -168,8 +168,8 @@ public sealed class ClusterProblemTests
 
     [Theory]
     [InlineData(1, 0)]
-    [InlineData(3, 1)]
-    public async Task An_internal_topic_with_one_replica_is_a_notice_if_there_are_other_brokers(int brokers, int notices)
+    [InlineData(3, 2)]
+    public async Task A_topic_with_one_replica_is_a_notice_if_there_are_other_brokers(int brokers, int notices)
     {
         await using var cluster = await StartAsync(brokers);
         var person = new OnCall(cluster.BootstrapServers);
@@ -179,13 +179,57 @@ public sealed class ClusterProblemTests
         }
 
         var status = await person.UntilAsync(0, status => (int)status["partitions"]! == 3 && status["notices"]!.AsArray().Count == notices);
+        if (notices > 0)
+        {
+            await person.ReadsAsync(
+                "cluster status",
+                "NOTICE internal-topics-unreplicated",
+                "__consumer_offsets and __transaction_state",
+                "NOTICE topics-unreplicated",
+                "partitions of orders offline",
+                "No problems.");
+        }
+
         foreach (var notice in status["notices"]!.AsArray())
         {
-            await person.ReadsAsync("cluster status", "NOTICE internal-topics-unreplicated", "__consumer_offsets and __transaction_state", "No problems.");
             await person.FixAsync(notice!);
         }
 
         await person.UntilAsync(0, static status => status["notices"]!.AsArray() is []);
+    }
+
+    [Fact]
+    public async Task Topics_that_inherit_a_minimum_of_one_are_a_notice()
+    {
+        await using var cluster = await StartAsync(3, ("min.insync.replicas", ""));
+        var person = new OnCall(cluster.BootstrapServers);
+        await person.RunAsync("configs --alter --broker-defaults --add-config min.insync.replicas=1");
+        await person.RunAsync("topics --create --topic orders");
+        await person.RunAsync("topics --create --topic chosen --config min.insync.replicas=1");
+        await person.RunAsync("topics --create --topic pair --replication-factor 2");
+
+        var status = await person.UntilAsync(0, static status => (int)status["partitions"]! == 3 && status["notices"]!.AsArray() is [_]);
+        await person.ReadsAsync("cluster status", "NOTICE topics-acknowledge-one-copy", "copy: orders.", "No problems.");
+        await person.FixAsync(status["notices"]![0]!);
+
+        await person.UntilAsync(0, static status => status["notices"]!.AsArray() is []);
+        await person.ReadsAsync("configs --describe --all --topic orders", "min.insync.replicas=2");
+    }
+
+    [Theory]
+    [InlineData(3, "--replication-factor 1", "min.insync.replicas=1 sensitive=false synonyms={DEFAULT_CONFIG")]
+    [InlineData(1, "--replication-factor 3", "min.insync.replicas=2 sensitive=false synonyms={DEFAULT_CONFIG")]
+    [InlineData(1, "--replication-factor 3 --min-insync-replicas 1", "min.insync.replicas=1 sensitive=false synonyms={DYNAMIC_TOPIC")]
+    public async Task The_default_minimum_follows_a_new_replication_factor(int before, string change, string expected)
+    {
+        await using var cluster = await StartAsync(3, ("min.insync.replicas", ""));
+        var person = new OnCall(cluster.BootstrapServers);
+        await person.RunAsync($"topics --create --topic orders --replication-factor {before}");
+        await person.UntilAsync(0, static status => (int)status["partitions"]! == 1);
+
+        await person.RunAsync($"topics --alter --topic orders {change}");
+
+        await person.ReadsAsync("configs --describe --all --topic orders", expected);
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Hosting;
 using Barnabas.Broker.Loggers;
 using Barnabas.Broker.Requests;
@@ -120,9 +121,9 @@ internal sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<Metad
         }
 
         var current = image();
-        return current.Topics.Find(name) is null
+        return current.Topics.Find(name) is not { } topic
             ? Failed(ErrorCode.UnknownTopicOrPartition, "")
-            : (ApiError.None, configuration().ForTopic(current.Configurations.OfTopic(name)).Describe());
+            : (ApiError.None, configuration().ForTopic(current.Configurations.OfTopic(name)).Describe(DefaultReplicas.MinInSyncOf(topic)));
     }
 
     private (ApiError Error, IEnumerable<ConfigEntry> Entries) FindBroker(string name)
@@ -133,7 +134,16 @@ internal sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<Metad
         }
 
         var error = RequireThisBroker(name, $"{identity.NodeId} or empty string,");
-        return error.IsFailure ? (error, []) : (ApiError.None, configuration().Describe());
+        return error.IsFailure ? (error, []) : (ApiError.None, DescribeBroker(configuration()));
+    }
+
+    /// <summary>The defaults for replicas are those that a new topic would get now.</summary>
+    private IEnumerable<ConfigEntry> DescribeBroker(BrokerConfiguration broker)
+    {
+        int factor = DefaultReplicas.FactorIn(image());
+        int minimum = DefaultReplicas.MinInSyncOf(broker.GetIfSet(ServerConfigs.DefaultReplicationFactor) ?? factor);
+        return broker.Describe().Select(entry =>
+            entry.WithDefault(ServerConfigs.DefaultReplicationFactor.Name, factor).WithDefault(DefaultReplicas.MinInSyncKey, minimum));
     }
 
     private (ApiError Error, IEnumerable<ConfigEntry> Entries) FindBrokerLogger(string name)

@@ -21,20 +21,23 @@ internal sealed class AutoTopicCreation
 
     private readonly IActiveController _controller;
     private readonly ChangeLog _changes;
-    private readonly Func<string, Task<BrokerConfiguration>> _configurationFor;
+    private readonly Func<BrokerConfiguration> _configuration;
+    private readonly Func<string, Task<CreateTopicsRequest.CreatableTopic?>> _prepareInternal;
     private readonly TimeProvider _time;
     private readonly CreationWarnings _warnings;
 
     internal AutoTopicCreation(
         IActiveController controller,
         ChangeLog changes,
-        Func<string, Task<BrokerConfiguration>> configurationFor,
+        Func<BrokerConfiguration> configuration,
+        Func<string, Task<CreateTopicsRequest.CreatableTopic?>> prepareInternal,
         TimeProvider time,
         ILogger logger)
     {
         _controller = controller;
         _changes = changes;
-        _configurationFor = configurationFor;
+        _configuration = configuration;
+        _prepareInternal = prepareInternal;
         _time = time;
         _warnings = new CreationWarnings(logger);
     }
@@ -61,16 +64,14 @@ internal sealed class AutoTopicCreation
             }
             else
             {
-                BrokerConfiguration current = await _configurationFor(name).ConfigureAwait(false);
-                request.Topics.Add(InternalTopicSettings.Find(name, current) ?? new()
+                BrokerConfiguration current = _configuration();
+                request.Topics.Add(await _prepareInternal(name).ConfigureAwait(false) ?? new()
                 {
                     Name = name,
                     NumPartitions = current.OverridesController(ServerConfigs.NumPartitions)
                         ? current.NumPartitions
                         : ControllersDefault,
-                    ReplicationFactor = current.OverridesController(ServerConfigs.DefaultReplicationFactor)
-                        ? (short)current.DefaultReplicationFactor
-                        : ControllersDefault,
+                    ReplicationFactor = (short?)current.GetIfSet(ServerConfigs.DefaultReplicationFactor) ?? ControllersDefault,
                 });
             }
         }

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage.Tiering.Catalog;
 using static Barnabas.Broker.Configuration.Definitions.SharingConfigs;
@@ -17,78 +18,102 @@ internal static class InternalTopicSettings
         [TopicName.ConsumerOffsets, TopicName.TransactionState, TopicName.ShareGroupState, Schemas, RemoteMetadataRecords.Topic];
 
     /// <summary>Returns the creation request for an internal topic, or null for any other topic.</summary>
-    public static CreateTopicsRequest.CreatableTopic? Find(string name, BrokerConfiguration configuration) => name switch
-    {
-        TopicName.ConsumerOffsets => new()
+    /// <param name="name">The topic's name.</param>
+    /// <param name="configuration">The broker's configuration.</param>
+    /// <param name="factor">The replication factor, unless the configuration sets the topic's own.</param>
+    public static CreateTopicsRequest.CreatableTopic? Find(
+        string name, BrokerConfiguration configuration, short factor = DefaultReplicas.MaxFactor) => name switch
         {
-            Name = name,
-            NumPartitions = configuration.OffsetsTopicNumPartitions,
-            ReplicationFactor = configuration.OffsetsTopicReplicationFactor,
+            TopicName.ConsumerOffsets => OfOffsets(configuration, factor),
+            TopicName.TransactionState => OfTransactions(configuration, factor),
+            TopicName.ShareGroupState => OfShareState(configuration, factor),
+            Schemas when configuration.SchemaRegistryEnable => OfSchemas(configuration, factor),
+            RemoteMetadataRecords.Topic when RemoteStoreSettings.Read(configuration).Address is not null =>
+                OfRemoteMetadata(RemoteMetadataSettings.Of(configuration), factor),
+            _ => null,
+        };
+
+    /// <summary>A lost record would let an id be given out twice, so every write is flushed, and no replica that is behind may lead.</summary>
+    public static CreateTopicsRequest.CreatableTopic OfSchemas(BrokerConfiguration configuration, short factor = DefaultReplicas.MaxFactor)
+    {
+        short replicas = configuration.GetIfSet(GroupCoordinatorConfigs.OffsetsTopicReplicationFactor) ?? factor;
+        return new()
+        {
+            Name = Schemas,
+            NumPartitions = 1,
+            ReplicationFactor = replicas,
             Configs =
             [
                 Config(TopicConfigs.CleanupPolicy, "compact"),
                 Config(TopicConfigs.CompressionType, "producer"),
-                Copied(TopicConfigs.SegmentBytes, configuration.Get(GroupCoordinatorConfigs.OffsetsTopicSegmentBytes)),
+                Config(TopicConfigs.UncleanLeaderElectionEnable, "false"),
+                Copied(TopicConfigs.MinInSyncReplicas, DefaultReplicas.MinInSyncOf(replicas)),
+                Config(TopicConfigs.FlushMessages, "1"),
+                Config(TopicConfigs.MaxMessageBytes, "10485760"),
+                Config(TopicConfigs.SegmentBytes, "104857600"),
             ],
-        },
-        TopicName.TransactionState => new()
+        };
+    }
+
+    private static CreateTopicsRequest.CreatableTopic OfOffsets(BrokerConfiguration configuration, short factor) => new()
+    {
+        Name = TopicName.ConsumerOffsets,
+        NumPartitions = configuration.OffsetsTopicNumPartitions,
+        ReplicationFactor = configuration.GetIfSet(GroupCoordinatorConfigs.OffsetsTopicReplicationFactor) ?? factor,
+        Configs =
+        [
+            Config(TopicConfigs.CleanupPolicy, "compact"),
+            Config(TopicConfigs.CompressionType, "producer"),
+            Copied(TopicConfigs.SegmentBytes, configuration.Get(GroupCoordinatorConfigs.OffsetsTopicSegmentBytes)),
+        ],
+    };
+
+    private static CreateTopicsRequest.CreatableTopic OfTransactions(BrokerConfiguration configuration, short factor)
+    {
+        short? chosen = configuration.GetIfSet(TransactionsConfigs.TransactionStateLogReplicationFactor);
+        ConfigKey<int> minimum = TransactionsConfigs.TransactionStateLogMinIsr;
+        return new()
         {
-            Name = name,
+            Name = TopicName.TransactionState,
             NumPartitions = configuration.TransactionStateLogNumPartitions,
-            ReplicationFactor = configuration.TransactionStateLogReplicationFactor,
+            ReplicationFactor = chosen ?? factor,
             Configs =
             [
                 Config(TopicConfigs.CleanupPolicy, "compact"),
                 Config(TopicConfigs.CompressionType, "uncompressed"),
                 Config(TopicConfigs.UncleanLeaderElectionEnable, "false"),
-                Config(TopicConfigs.MinInSyncReplicas, ConfigValue.Format(configuration.TransactionStateLogMinInSync)),
+                MinInSync(chosen ?? factor, chosen is null ? configuration.GetIfSet(minimum) : configuration.Get(minimum)),
                 Copied(TopicConfigs.SegmentBytes, configuration.Get(TransactionsConfigs.TransactionStateLogSegmentBytes)),
             ],
-        },
-        TopicName.ShareGroupState => new()
+        };
+    }
+
+    private static CreateTopicsRequest.CreatableTopic OfShareState(BrokerConfiguration configuration, short factor)
+    {
+        short? chosen = configuration.GetIfSet(ShareCoordinatorStateTopicReplicationFactor);
+        ConfigKey<short> minimum = ShareCoordinatorStateTopicMinIsr;
+        return new()
         {
-            Name = name,
+            Name = TopicName.ShareGroupState,
             NumPartitions = configuration.Get(ShareCoordinatorStateTopicNumPartitions),
-            ReplicationFactor = configuration.Get(ShareCoordinatorStateTopicReplicationFactor),
+            ReplicationFactor = chosen ?? factor,
             Configs =
             [
                 Config(TopicConfigs.CleanupPolicy, "delete"),
                 Config(TopicConfigs.CompressionType, "producer"),
                 Config(TopicConfigs.RetentionMs, "-1"),
-                Copied(TopicConfigs.MinInSyncReplicas, configuration.Get(ShareCoordinatorStateTopicMinIsr)),
+                MinInSync(chosen ?? factor, chosen is null ? configuration.GetIfSet(minimum) : configuration.Get(minimum)),
                 Copied(TopicConfigs.SegmentBytes, configuration.Get(ShareCoordinatorStateTopicSegmentBytes)),
             ],
-        },
-        Schemas when configuration.SchemaRegistryEnable => OfSchemas(configuration),
-        RemoteMetadataRecords.Topic when RemoteStoreSettings.Read(configuration).Address is not null =>
-            OfRemoteMetadata(RemoteMetadataSettings.Of(configuration)),
-        _ => null,
-    };
-
-    /// <summary>A lost record would let an id be given out twice, so every write is flushed, and no replica that is behind may lead.</summary>
-    public static CreateTopicsRequest.CreatableTopic OfSchemas(BrokerConfiguration configuration) => new()
-    {
-        Name = Schemas,
-        NumPartitions = 1,
-        ReplicationFactor = configuration.OffsetsTopicReplicationFactor,
-        Configs =
-        [
-            Config(TopicConfigs.CleanupPolicy, "compact"),
-            Config(TopicConfigs.CompressionType, "producer"),
-            Config(TopicConfigs.UncleanLeaderElectionEnable, "false"),
-            Config(TopicConfigs.MinInSyncReplicas, configuration.OffsetsTopicReplicationFactor >= 3 ? "2" : "1"),
-            Config(TopicConfigs.FlushMessages, "1"),
-            Config(TopicConfigs.MaxMessageBytes, "10485760"),
-            Config(TopicConfigs.SegmentBytes, "104857600"),
-        ],
-    };
+        };
+    }
 
     /// <summary>Local segments are deleted on the word of its records, so these are flushed, and no replica that is behind may lead.</summary>
-    private static CreateTopicsRequest.CreatableTopic OfRemoteMetadata(RemoteMetadataSettings settings) => new()
+    private static CreateTopicsRequest.CreatableTopic OfRemoteMetadata(RemoteMetadataSettings settings, short factor) => new()
     {
         Name = RemoteMetadataRecords.Topic,
         NumPartitions = settings.Partitions,
-        ReplicationFactor = settings.ReplicationFactor,
+        ReplicationFactor = settings.ReplicationFactor ?? factor,
         Configs =
         [
             Config(TopicConfigs.CleanupPolicy, "delete"),
@@ -96,10 +121,17 @@ internal static class InternalTopicSettings
             Config(TopicConfigs.RetentionBytes, "-1"),
             Config(TopicConfigs.RemoteStorageEnable, "false"),
             Config(TopicConfigs.UncleanLeaderElectionEnable, "false"),
-            Copied(TopicConfigs.MinInSyncReplicas, settings.MinInSync),
+            MinInSync(settings.ReplicationFactor ?? factor, settings.MinInSync),
             Config(TopicConfigs.FlushMessages, "1"),
         ],
     };
+
+    /// <summary>
+    /// The key is stored, so that it also holds where the cluster's default is 1. Whoever has set a coordinator's replication
+    /// factor has chosen Kafka's minimum with it.
+    /// </summary>
+    private static CreateTopicsRequest.CreatableTopicConfig MinInSync(int replicas, int? chosen) =>
+        Copied(TopicConfigs.MinInSyncReplicas, Math.Min(chosen ?? DefaultReplicas.MinInSyncOf(replicas), replicas));
 
     private static CreateTopicsRequest.CreatableTopicConfig Copied(ConfigKey<int> key, int value) =>
         Config(key, ConfigValue.Format(value));

@@ -29,19 +29,13 @@ internal static class TopicGrowth
     /// <param name="image">The metadata.</param>
     public static Step? Next(TopicImage topic, CreateTopicsRequest.CreatableTopic usual, MetadataImage image)
     {
-        int replicas = topic.Partitions.Min(static partition => partition.Replicas.Length);
-        if (MarkOf(topic.Name, image) is not { } given)
-        {
-            // Earlier releases set no mark.
-            bool lacksBrokers = replicas < usual.ReplicationFactor && replicas == image.Cluster.Brokers.Count;
-            return lacksBrokers ? new Step.Configure(topic.Name, Mark(topic.Name, replicas)) : null;
-        }
-
-        if (topic.Partitions.Any(static partition => !partition.AddingReplicas.IsEmpty || !partition.RemovingReplicas.IsEmpty))
+        if (MarkOf(topic.Name, image) is not { } given
+            || topic.Partitions.Any(static partition => !partition.AddingReplicas.IsEmpty || !partition.RemovingReplicas.IsEmpty))
         {
             return null;
         }
 
+        int replicas = topic.Partitions.Min(static partition => partition.Replicas.Length);
         if (replicas >= usual.ReplicationFactor)
         {
             return Finish(topic, usual, image);

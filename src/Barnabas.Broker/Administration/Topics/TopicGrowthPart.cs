@@ -70,7 +70,8 @@ internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart met
     private TopicGrowth.Step? StepOf(string name)
     {
         MetadataImage image = metadata.Image();
-        return image.Topics.Find(name) is { Partitions: [var first, ..] } topic
+        return TopicGrowth.MarkOf(name, image) is not null
+            && image.Topics.Find(name) is { Partitions: [var first, ..] } topic
             && first.Replicas[0] == node.Id
             && InternalTopicSettings.Find(name, node.Current.Value) is { } usual
                 ? TopicGrowth.Next(topic, usual, image)

@@ -9,20 +9,17 @@ namespace Barnabas.Broker.Topics;
 /// <summary>Describes, creates and deletes topics, and moves their replicas and leaders.</summary>
 internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : NodePart
 {
-    private readonly OutgrownTopics _outgrown = new(node.Current, node.Logging.CreateLogger<OutgrownTopics>());
     private readonly RecentDeletions _deletions = new(metadata.ImageForClients, node.Time);
 
     public AutoTopicCreation Creation { get; } = new(
         metadata.Source.ActiveController,
         node.Changes,
-        new SmallClusterReplicas(node, metadata).ForAsync,
+        () => node.Current.Value,
+        new InternalTopicCreation(node, metadata).PrepareAsync,
         node.Time,
         node.Logging.CreateLogger<AutoTopicCreation>());
 
-    public override IEnumerable<IMetadataPublisher> Subscribers =>
-        node.Configuration.IsBroker && !node.Options.HasConfigurationFile
-            ? [_deletions, metadata.Hosting.Before(_outgrown)]
-            : [_deletions];
+    public override IEnumerable<IMetadataPublisher> Subscribers => [_deletions];
 
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
     [

@@ -70,7 +70,7 @@ internal static class Registration
             ],
             Features =
             [
-                .. FeaturesOf(configuration.ZooKeeper).Concat(StoreOf(configuration)).Concat(RulesOf(configuration)).Select(static feature => new BrokerRegistrationRequest.Feature
+                .. FeaturesOf(configuration.ZooKeeper).Concat(OwnFeaturesOf(configuration)).Select(static feature => new BrokerRegistrationRequest.Feature
                 {
                     Name = feature.Key,
                     MinSupportedVersion = feature.Value.Min,
@@ -96,6 +96,16 @@ internal static class Registration
             ? chosen with { Host = self.Host, Port = self.Port }
             : chosen with { Host = MachineName.Full };
     }
+
+    private static IEnumerable<KeyValuePair<string, VersionRange>> OwnFeaturesOf(BrokerConfiguration configuration) =>
+        [.. StoreOf(configuration), .. RulesOf(configuration), .. MinInSyncOf(configuration)];
+
+    /// <summary>Only the file counts, because the controller knows the dynamic values.</summary>
+    private static IEnumerable<KeyValuePair<string, VersionRange>> MinInSyncOf(BrokerConfiguration configuration) =>
+        configuration.ZooKeeper.IsMigrating
+        || configuration.WithoutDynamic().TopicDefaults.MinInSyncReplicas < DefaultReplicas.MinInSyncOf(DefaultReplicas.MaxFactor)
+            ? []
+            : [KeyValuePair.Create(DefaultReplicas.MinInSyncFeature, new VersionRange(0, 1))];
 
     private static IEnumerable<KeyValuePair<string, VersionRange>> StoreOf(BrokerConfiguration configuration)
     {

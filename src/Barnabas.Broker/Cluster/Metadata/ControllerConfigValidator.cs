@@ -33,14 +33,16 @@ internal sealed class ControllerConfigValidator(BrokerConfiguration configuratio
 
     public string? Default(ConfigResourceType type, string name) => Find(type, name)?.DefaultText;
 
-    public List<CreateTopicsResponse.CreatableTopicConfigs> DescribeTopic(ConfigurationsImage configurations, IReadOnlyDictionary<string, string> overrides)
+    public List<CreateTopicsResponse.CreatableTopicConfigs> DescribeTopic(
+        ConfigurationsImage configurations, IReadOnlyDictionary<string, string> overrides, int? defaultMinInSync)
     {
         BrokerConfiguration broker = configuration.WithDynamic(
             configurations.Of(ConfigResource.ClusterDefault),
             configurations.Of(ConfigResource.Broker(configuration.NodeId)));
+        var entries = broker.ForTopic(overrides).Describe(defaultMinInSync);
         return
         [
-            .. broker.ForTopic(overrides).Describe().OrderBy(e => e.Name, StringComparer.Ordinal).Select(e => new CreateTopicsResponse.CreatableTopicConfigs
+            .. entries.OrderBy(e => e.Name, StringComparer.Ordinal).Select(e => new CreateTopicsResponse.CreatableTopicConfigs
             {
                 Name = e.Name,
                 Value = e.IsSensitive ? null : e.Value,

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Hosting;
 using Barnabas.Metadata.Control;
 using Barnabas.Storage.Directories;
@@ -17,8 +18,8 @@ internal static class ControllerConfiguration
         IsCombined = configuration.IsBroker,
         IsMigrating = configuration.ZooKeeper.IsMigrating,
         DefaultPartitions = configuration.NumPartitions,
-        DefaultReplicationFactor = (short)configuration.DefaultReplicationFactor,
-        MinInSyncReplicas = configuration.MinInSyncReplicas,
+        DefaultReplicationFactor = (short?)configuration.GetIfSet(ServerConfigs.DefaultReplicationFactor),
+        MinInSyncReplicas = configuration.TopicDefaults.MinInSyncReplicas,
         DeleteTopicEnabled = configuration.DeleteTopicEnable,
         UncleanLeaderElection = configuration.UncleanLeaderElectionEnable,
         UncleanElectionIntervalMs = configuration.UncleanLeaderElectionIntervalMs,

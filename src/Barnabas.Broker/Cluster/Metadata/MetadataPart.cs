@@ -29,7 +29,6 @@ internal sealed class MetadataPart : BackgroundPart, IMetadataPublisher
         Own = new(node.Id, incarnation, node.Fail);
         Hosting = new(Own, waits: node.Configuration.IsBroker);
         Successors = new KnownSuccessors(node.Id);
-        Arrivals = new BrokerArrivals(node.Time);
         storage.DirectoryLost += source.ReportLostDirectory;
     }
 
@@ -40,8 +39,6 @@ internal sealed class MetadataPart : BackgroundPart, IMetadataPublisher
 
     public OwnRegistration Own { get; }
 
-    public BrokerArrivals Arrivals { get; }
-
     public KnownSuccessors Successors { get; }
 
     /// <summary>For the subscribers that act on the replicas of this broker.</summary>
@@ -50,7 +47,7 @@ internal sealed class MetadataPart : BackgroundPart, IMetadataPublisher
     /// <summary>Whether a subscriber has failed and waits for the next change.</summary>
     public bool IsSubscriberBehind => _guards.Exists(static guard => guard.IsBehind);
 
-    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_metrics.OnChange), Arrivals, Hosting.Before(this)];
+    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_metrics.OnChange), Hosting.Before(this)];
 
     /// <summary>The metadata that clients are sent, which must name the new leaders even if this broker cannot apply it.</summary>
     public MetadataImage ImageForClients() => Successors.Correct(Source.Stall is { IsStuck: true } ? Source.Committed : Source.Image);

@@ -152,9 +152,6 @@ internal sealed class QuorumMetadata : INodeMetadata
         ];
     }
 
-    /// <summary>Called on the metadata loop, before the broker registers, if the settings leave open whether this is a single node and it turns out to be one.</summary>
-    public Action? OnSingleNode { get; init; }
-
     /// <summary>Returns the vitals for the next heartbeat. Set before the node joins.</summary>
     public Func<Vitals?> Vitals { private get; set; } = static () => null;
 
@@ -258,11 +255,6 @@ internal sealed class QuorumMetadata : INodeMetadata
 
     public async Task JoinAsync(BrokerRegistrationRequest? broker, Action listen, CancellationToken cancellation)
     {
-        if (_options.Configuration.IsSingleNode && BootstrapServers.MayNameOtherNodes(_options.Configuration))
-        {
-            Loop.Post(ReportSingleNode);
-        }
-
         await RegisterControllerAsync(cancellation).ConfigureAwait(false);
         Migration?.Start();
         if (broker is not null)
@@ -409,13 +401,5 @@ internal sealed class QuorumMetadata : INodeMetadata
         await _options.Threads.CancelAsync(over).ConfigureAwait(false);
         await work.ConfigureAwait(false);
         return true;
-    }
-
-    private void ReportSingleNode()
-    {
-        if (_member.IsOnlyVoter && OnSingleNode is { } report)
-        {
-            _applying.Post(report);
-        }
     }
 }

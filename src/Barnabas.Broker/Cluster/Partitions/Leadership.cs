@@ -25,7 +25,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     private volatile bool _isAtMinInSync;
     private volatile bool _hasFollowers;
     private int _replicas;
-    private int _minInSync = 1;
+    private int _defaultMinInSync = 1;
+    private int? _minInSync = 1;
     private long _highWatermark;
 
     /// <summary>Null while another broker leads. Guarded by the lock.</summary>
@@ -91,6 +92,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         Change(before =>
         {
             _replicas = replicas;
+            _defaultMinInSync = DefaultReplicas.MinInSyncOf(registration);
             _leadsSince = before is null ? registration.LeaderEpoch : _leadsSince;
             if (isNew)
             {
@@ -142,8 +144,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         ReplicationWait.EndAll(waits, ErrorCode.NotLeaderOrFollower);
     }
 
-    /// <summary>Applies <c>min.insync.replicas</c>.</summary>
-    public void RequireInSync(int replicas) => Change(_ => _minInSync = replicas);
+    /// <summary>Applies <c>min.insync.replicas</c>, or its default for null.</summary>
+    public void RequireInSync(int? replicas) => Change(_ => _minInSync = replicas);
 
     /// <summary>Called when the records below an offset have become durable, and their size is not known.</summary>
     public void OnFlushed(long end, int leaderEpoch) => OnAppended(end, end, bytes: 0, leaderEpoch);
@@ -415,7 +417,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
 
         RequestCheckIfUnsettled(leading);
-        leading.MinInSync = Math.Min(_minInSync, _replicas);
+        leading.MinInSync = Math.Min(_minInSync ?? _defaultMinInSync, _replicas);
         _hasEnoughInSync = leading.HasEnoughInSync;
         _hasFollowers = leading.IsReplicated;
         _isAtMinInSync = leading.Isr.Length == leading.MinInSync;

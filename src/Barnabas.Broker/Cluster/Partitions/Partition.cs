@@ -141,7 +141,7 @@ internal sealed class Partition
     /// <summary>
     /// Applies the topic's configuration, with <c>min.insync.replicas</c> limited to the number of replicas. Called by the metadata publisher only.
     /// </summary>
-    public void Configure(LogConfig config, int minInSyncReplicas)
+    public void Configure(LogConfig config, int? minInSyncReplicas)
     {
         // Tiering ends only when the controller confirms that it is still off. Metadata that lags could otherwise give up records from after its return.
         ChangeLog(log => log.UpdateConfig(config.Tiering is null && Tier is not null && log.Config.Tiering is { } tiering

@@ -63,10 +63,6 @@ internal static class BootstrapServers
         return addresses.Except(own).All(address => isEverywhere && IPAddress.IsLoopback(address)) ? BootstrapTarget.ThisNode : BootstrapTarget.OtherNodes;
     }
 
-    /// <summary>Whether only the name service could tell that a server is this node.</summary>
-    public static bool MayNameOtherNodes(BrokerConfiguration configuration) => configuration.QuorumVoters.Count == 0 && Named(configuration).Any(server =>
-        !IsLocalhost(server.Host) && !OwnListeners(configuration).Any(listener => listener.Host.Equals(server.Host, StringComparison.OrdinalIgnoreCase)));
-
     /// <summary>Includes entries such as <c>2@two:9093</c>. They cannot be contacted, but show that this is not a single node.</summary>
     private static ListenerEndpoint[] Named(BrokerConfiguration configuration) =>
         [.. configuration.QuorumBootstrapServers.Select(TryParse).OfType<ListenerEndpoint>().Distinct()];

@@ -286,19 +286,7 @@ public sealed class BrokerConfiguration
     public int OffsetsTopicNumPartitions => Get(GroupCoordinatorConfigs.OffsetsTopicNumPartitions);
     public short OffsetsTopicReplicationFactor => Get(GroupCoordinatorConfigs.OffsetsTopicReplicationFactor);
     public int TransactionStateLogNumPartitions => Get(TransactionsConfigs.TransactionStateLogNumPartitions);
-
-    /// <summary>
-    /// A single broker can keep only one replica. Its server.properties need not say so, because transactions would otherwise fail long after startup.
-    /// </summary>
-    public short TransactionStateLogReplicationFactor =>
-        !_layers.File.ContainsKey(TransactionsConfigs.TransactionStateLogReplicationFactor.Name)
-        && !ExpectsOtherNodes
-        && !BootstrapServers.MayNameOtherNodes(this)
-            ? (short)1
-            : Get(TransactionsConfigs.TransactionStateLogReplicationFactor);
-
-    internal int TransactionStateLogMinInSync =>
-        Math.Min(Get(TransactionsConfigs.TransactionStateLogMinIsr), TransactionStateLogReplicationFactor);
+    public short TransactionStateLogReplicationFactor => Get(TransactionsConfigs.TransactionStateLogReplicationFactor);
 
     /// <summary>Reads a properties file, applies <c>key=value</c> overrides, and checks the result.</summary>
     /// <exception cref="ConfigurationException">The configuration is invalid; the message lists every error.</exception>
@@ -379,6 +367,9 @@ public sealed class BrokerConfiguration
             ? entry
             : entry with { Value = SecretText.Redact(pair.Value) });
 
+    /// <summary>Returns the file's configuration, without any dynamic value.</summary>
+    internal BrokerConfiguration WithoutDynamic() => WithDynamic(Nothing, Nothing);
+
     /// <summary>Returns the configuration of a broker in ZooKeeper mode whose id was generated.</summary>
     internal BrokerConfiguration WithNodeId(int id)
     {
@@ -390,14 +381,11 @@ public sealed class BrokerConfiguration
         return id == NodeId ? this : new BrokerConfiguration(new ConfigLayers(file, Nothing, Nothing));
     }
 
-    /// <summary>Returns this configuration with a value for those of the keys that the file does not set.</summary>
-    internal BrokerConfiguration WithDefault(IEnumerable<string> keys, string value)
-    {
-        var file = _layers.File.UnionBy(keys.Select(key => KeyValuePair.Create(key, value)), static pair => pair.Key).ToDictionary();
-        return new BrokerConfiguration(new ConfigLayers(file, _layers.ClusterWide, _layers.PerBroker));
-    }
-
     internal T Get<T>(ConfigKey<T> key) => _layers.Get(key);
+
+    /// <summary>Returns null unless the key is set, for keys whose default depends on the cluster.</summary>
+    internal T? GetIfSet<T>(ConfigKey<T> key)
+        where T : struct => IsSet(key) ? Get(key) : null;
 
     /// <summary>For code that goes through a table of keys. All other code uses <see cref="Get"/>.</summary>
     internal object? Value(string name) => _layers[name];

@@ -1,4 +1,3 @@
-using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
@@ -55,12 +54,6 @@ internal sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetad
         bool pausesCleanup = _isMetadataUnverified || PausesCleanup?.Invoke(topic, image) == true;
         return _value.ForReplicas(topic, image.Configurations.OfTopic(topic), pausesCleanup);
     }
-
-    /// <summary>Applies the defaults of a single node, once the quorum has shown that this is one. Called on the metadata loop.</summary>
-    internal void UseOneReplica(bool hasFile) =>
-        _value =
-            _value.WithDefault(
-                hasFile ? [TransactionsConfigs.TransactionStateLogReplicationFactor.Name] : SingleNodeReplicas.Keys, "1");
 
     /// <exception cref="BrokerStartException">A dynamic value asks for protection that this node cannot give.</exception>
     internal void RequireProtection()

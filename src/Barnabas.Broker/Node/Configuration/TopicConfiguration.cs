@@ -29,7 +29,8 @@ internal sealed class TopicConfiguration
         }
 
         Log = ReadLogConfig(name, pausesCleanup);
-        MinInSyncReplicas = Get(TopicConfigs.MinInSyncReplicas);
+        string minInSync = TopicConfigs.MinInSyncReplicas.Name;
+        MinInSyncReplicas = overrides.ContainsKey(minInSync) || layers.IsSet(minInSync) ? Get(TopicConfigs.MinInSyncReplicas) : null;
         SchemaRules = SchemaRules.Of(this);
         UncleanLeaderElectionEnable = Get(TopicConfigs.UncleanLeaderElectionEnable);
     }
@@ -40,7 +41,9 @@ internal sealed class TopicConfiguration
     /// <summary>The settings that the logs of the topic's partitions use.</summary>
     public LogConfig Log { get; }
 
-    public int MinInSyncReplicas { get; }
+    /// <summary>Null if nobody has set it. Each partition then has the default for its replicas.</summary>
+    public int? MinInSyncReplicas { get; }
+
     public bool UncleanLeaderElectionEnable { get; }
 
     /// <summary>Null unless produced records must name a registered schema.</summary>
@@ -50,9 +53,10 @@ internal sealed class TopicConfiguration
     internal bool IsTiered => Get(TopicConfigs.RemoteStorageEnable);
 
     /// <summary>Returns every key that is set or not internal, in the form that DescribeConfigs reports for this topic.</summary>
-    public IEnumerable<ConfigEntry> Describe() => ConfigTable.Topic.Definitions
+    /// <param name="defaultMinInSync">The value of <c>min.insync.replicas</c> if nobody has set it.</param>
+    public IEnumerable<ConfigEntry> Describe(int? defaultMinInSync) => ConfigTable.Topic.Definitions
         .Where(definition => Overrides.ContainsKey(definition.Name) || (!definition.IsInternal && definition.Status != ConfigStatus.Only39))
-        .Select(Describe);
+        .Select(definition => Describe(definition).WithDefault(TopicConfigs.MinInSyncReplicas.Name, defaultMinInSync));
 
     internal T Get<T>(ConfigKey<T> key) => (T)_values[key.Name]!;
 

@@ -73,7 +73,7 @@ public sealed record BrokerOptions
     /// <summary>The cluster id for empty log directories if there is no <see cref="ClusterId"/>. Directories of another cluster are accepted.</summary>
     internal string? DefaultClusterId { get; init; }
 
-    /// <summary>False if the settings come only from flags or variables. A single node then gets all of <see cref="SingleNodeReplicas.Keys"/>.</summary>
+    /// <summary>False if the settings come only from flags or variables.</summary>
     internal bool HasConfigurationFile { get; init; } = true;
 
     /// <summary>

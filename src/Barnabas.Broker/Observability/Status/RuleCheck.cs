@@ -47,9 +47,10 @@ internal static class RuleCheck
 
     private static PartitionName[] NonCompliant(MetadataImage image, TopicRules rules, BrokerConfiguration configuration)
     {
-        var inherited = configuration.TopicDefaults.Describe().ToDictionary(static entry => entry.Name, static entry => entry.Value);
+        var inherited = configuration.TopicDefaults.Describe(defaultMinInSync: null)
+            .ToDictionary(static entry => entry.Name, static entry => entry.Value);
         Func<string, string?> defaults = key =>
-            inherited.GetValueOrDefault(key) ?? (ConfigTable.Topic.TryFind(key, out var definition) ? definition.DefaultText : null);
+            inherited.GetValueOrDefault(key, ConfigTable.Topic.TryFind(key, out var definition) ? definition.DefaultText : null);
         return
         [
             .. from topic in image.Topics.ById.Values

@@ -37,6 +37,8 @@ internal sealed class StatusPart : BackgroundPart
         node.Checks.AddInstant("restores", inspection => RestoreCheck.Run(inspection, metadata.Image));
         node.Checks.AddInstant("the rules for topics", inspection => RuleCheck.Run(inspection, metadata, node.Current.Value));
         node.Checks.AddInstant("the flushing of topics", inspection => UnflushedTopics.Report(inspection, partitions));
+        node.Checks.AddInstant(
+            "the minimum of in-sync replicas", inspection => SingleCopyTopics.Report(inspection, partitions, metadata.Image, node.Current.Value));
         if (metadata is QuorumMetadata quorum)
         {
             node.Checks.AddInstant("the quorum", new QuorumCheck(node.Options, quorum).Run);

@@ -12,7 +12,7 @@ internal static class UnflushedTopics
 {
     public static void Report(Inspection inspection, PartitionTable partitions)
     {
-        if (!inspection.Query.WithUnflushed)
+        if (!inspection.Query.WithNotices)
         {
             return;
         }

@@ -15,7 +15,7 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
 {
     public const string Name = InternalTopicSettings.Schemas;
 
-    private readonly SmallClusterReplicas _replicas = new(node, metadata);
+    private readonly InternalTopicCreation _creation = new(node, metadata);
     private volatile Settings? _settings;
 
     /// <summary>Null if this broker knows no such topic.</summary>
@@ -86,8 +86,9 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
     private async Task<CreateTopicsResponse.CreatableTopicResult> AskControllerAsync(bool validateOnly)
     {
         int timeoutMs = (int)RegistryTimeouts.Of(RegistryQueryKind.Read).TotalMilliseconds;
-        var settings = validateOnly ? node.Current.Value : await _replicas.ForAsync(Name).ConfigureAwait(false);
-        CreateTopicsRequest request = new() { TimeoutMs = timeoutMs, ValidateOnly = validateOnly, Topics = [InternalTopicSettings.OfSchemas(settings)] };
+        var topic = (validateOnly ? null : await _creation.PrepareAsync(Name).ConfigureAwait(false))
+            ?? InternalTopicSettings.OfSchemas(node.Current.Value);
+        CreateTopicsRequest request = new() { TimeoutMs = timeoutMs, ValidateOnly = validateOnly, Topics = [topic] };
         IActiveController controller = metadata.Source.ActiveController;
         var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(
             () => node.Changes.CreateTopicsAsync(controller, client: null, request), timeoutMs, node.Time).ConfigureAwait(false);

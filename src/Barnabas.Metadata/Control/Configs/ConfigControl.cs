@@ -13,7 +13,7 @@ namespace Barnabas.Metadata.Control.Configs;
 /// <summary>Decides on changes to dynamic configuration. The image is the state; owned by the controller's loop.</summary>
 internal sealed class ConfigControl(IConfigValidator validator)
 {
-    private const string MinInSyncReplicas = "min.insync.replicas";
+    private const string MinInSyncReplicas = DefaultReplicas.MinInSyncKey;
     private const string CordonedLogDirs = "cordoned.log.dirs";
 
     public TopicDefaults TopicDefaults { get; } = new(validator);
@@ -132,11 +132,12 @@ internal sealed class ConfigControl(IConfigValidator validator)
     }
 
     /// <summary>
-    /// Records that keep min.insync.replicas safe when ELR is switched on (KIP-966): the cluster needs one value, and no broker may override it.
+    /// Records that keep min.insync.replicas safe when ELR is switched on (KIP-966): a value in the controller's file becomes the cluster's,
+    /// and no broker may override it. Without one, nothing is stored, so that each topic has the default for its replicas.
     /// </summary>
-    public static void AddElrSafetyRecords(MetadataImage image, int staticMinInSyncReplicas, List<VersionedRecord> records)
+    public static void AddElrSafetyRecords(MetadataImage image, int? staticMinInSyncReplicas, List<VersionedRecord> records)
     {
-        if (!image.Configurations.Of(ConfigResource.ClusterDefault).ContainsKey(MinInSyncReplicas))
+        if (staticMinInSyncReplicas is not null && !image.Configurations.Of(ConfigResource.ClusterDefault).ContainsKey(MinInSyncReplicas))
         {
             records.Add(Record(ConfigResource.ClusterDefault, MinInSyncReplicas, staticMinInSyncReplicas.ToString()));
         }
@@ -255,6 +256,14 @@ internal sealed class ConfigControl(IConfigValidator validator)
         ImmutableSortedDictionary<string, string> before = image.Configurations.Of(resource);
         ImmutableSortedDictionary<string, string> after = ConfigurationsImage.NoValues.AddRange(configs.Select(c => KeyValuePair.Create(c.Name, c.Value!)));
         after = before.Where(setting => IsGuard(resource, setting.Key)).ToImmutableSortedDictionary(StringComparer.Ordinal).SetItems(after);
+
+        // Only an explicit deletion may lower the cluster's minimum, not a tool that leaves the key out.
+        if (image.Features.IsElrEnabled && resource == ConfigResource.ClusterDefault
+            && before.ContainsKey(MinInSyncReplicas) && !after.ContainsKey(MinInSyncReplicas))
+        {
+            return new ApiError(ErrorCode.InvalidConfig, "Cluster-level min.insync.replicas cannot be removed while ELR is enabled.");
+        }
+
         List<VersionedRecord> changed = [];
         foreach ((string name, string value) in after)
         {
@@ -294,18 +303,10 @@ internal sealed class ConfigControl(IConfigValidator validator)
                 + "Upgrade metadata.version with barnabas features.");
         }
 
-        if (image.Features.IsElrEnabled && resource.Type == ConfigResourceType.Broker)
+        if (image.Features.IsElrEnabled && resource is { Type: ConfigResourceType.Broker, Name.Length: > 0 }
+            && changed.Exists(static record => record.Message is ConfigRecord { Name: MinInSyncReplicas }))
         {
-            ConfigRecord? minIsr = changed.Select(r => (ConfigRecord)r.Message).FirstOrDefault(r => r.Name == MinInSyncReplicas);
-            if (minIsr is not null && resource.Name.Length > 0)
-            {
-                return new ApiError(ErrorCode.InvalidConfig, "Broker-level min.insync.replicas cannot be altered while ELR is enabled.");
-            }
-
-            if (minIsr is { Value: null })
-            {
-                return new ApiError(ErrorCode.InvalidConfig, "Cluster-level min.insync.replicas cannot be removed while ELR is enabled.");
-            }
+            return new ApiError(ErrorCode.InvalidConfig, "Broker-level min.insync.replicas cannot be altered while ELR is enabled.");
         }
 
         ApiError error = validator.Validate(resource, after, before);

@@ -16,5 +16,9 @@ internal interface IConfigValidator
     string? Default(ConfigResourceType type, string name);
 
     /// <summary>Every topic key with its effective value, sorted by name, as CreateTopics returns them (KIP-525).</summary>
-    List<CreateTopicsResponse.CreatableTopicConfigs> DescribeTopic(ConfigurationsImage configurations, IReadOnlyDictionary<string, string> overrides);
+    /// <param name="configurations">The cluster's dynamic settings.</param>
+    /// <param name="overrides">The topic's own settings.</param>
+    /// <param name="defaultMinInSync">The value of <c>min.insync.replicas</c> if nobody has set it.</param>
+    List<CreateTopicsResponse.CreatableTopicConfigs> DescribeTopic(
+        ConfigurationsImage configurations, IReadOnlyDictionary<string, string> overrides, int? defaultMinInSync);
 }

@@ -43,8 +43,9 @@ internal sealed class TopicDefaults(IConfigValidator validator)
     }
 
     private Dictionary<string, string?> Describe(ConfigurationsImage configurations) =>
-        validator.DescribeTopic(configurations, ConfigurationsImage.NoValues).ToDictionary(static entry => entry.Name, static entry => entry.Value);
+        validator.DescribeTopic(configurations, ConfigurationsImage.NoValues, defaultMinInSync: null)
+            .ToDictionary(static entry => entry.Name, static entry => entry.Value);
 
     private string? ValueOf(Dictionary<string, string?> values, string key) =>
-        values.GetValueOrDefault(key) ?? validator.Default(ConfigResourceType.Topic, key);
+        values.TryGetValue(key, out string? value) ? value : validator.Default(ConfigResourceType.Topic, key);
 }

@@ -13,8 +13,6 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     /// <summary>A cluster-wide setting with the leader epoch that the last recovery of the quorum has given every partition.</summary>
     public const string RecoveredEpochKey = "barnabas.recovered.leader.epoch";
 
-    private const string MinInSyncKey = "min.insync.replicas";
-
     private readonly PartitionRegistration _partition = topic.Partitions[index];
 
     public string Name => $"{topic.Name}-{index}";
@@ -40,9 +38,9 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
 
     /// <summary>A value in a node's file does not count, because the last leader's may have been lower.</summary>
     private int MinInSync => int.TryParse(
-        image.Configurations.OfTopic(topic.Name).GetValueOrDefault(MinInSyncKey)
-        ?? image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(MinInSyncKey),
-        out int replicas) ? replicas : 1;
+        image.Configurations.OfTopic(topic.Name).GetValueOrDefault(DefaultReplicas.MinInSyncKey)
+        ?? image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(DefaultReplicas.MinInSyncKey),
+        out int replicas) ? replicas : DefaultReplicas.AssuredMinInSyncOf(_partition, image.Cluster);
 
     /// <summary>
     /// The replicas that may hold records which no reported log has. One whose disk has failed or whose broker was

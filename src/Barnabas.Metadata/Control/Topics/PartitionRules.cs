@@ -8,7 +8,6 @@ namespace Barnabas.Metadata.Control.Topics;
 /// <summary>Prepares the change of a partition: who may lead it, and how many replicas it needs in sync. Owned by the controller's loop.</summary>
 internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey, ClockEpochs epochs, ElectionLog log)
 {
-    private const string MinInSyncReplicas = "min.insync.replicas";
     private const string UncleanLeaderElection = "unclean.leader.election.enable";
 
     private Shared? _shared;
@@ -31,7 +30,7 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
         isActive ??= shared.IsActive;
         PartitionRegistration partition = topic.Partitions[partitionId];
         var settings = image.Configurations.OfTopic(topic.Name);
-        string? minInSync = settings.TryGetValue(MinInSyncReplicas, out string? own) ? own : shared.MinInSync;
+        string? minInSync = settings.TryGetValue(DefaultReplicas.MinInSyncKey, out string? own) ? own : shared.MinInSync;
         string? unclean = settings.TryGetValue(UncleanLeaderElection, out own) ? own : shared.Unclean;
         bool isUncleanEnabled = bool.TryParse(unclean, out bool isOn) ? isOn : options.UncleanLeaderElection;
         return new PartitionChange(topic.Id, partitionId, partition)
@@ -42,7 +41,7 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
             MetadataVersion = shared.MetadataVersion,
             UsesZooKeeper = image.Features.UsesZooKeeper,
             ElrEnabled = shared.IsElrEnabled,
-            MinInSyncReplicas = Math.Min(int.TryParse(minInSync, out int set) ? set : options.MinInSyncReplicas, partition.Replicas.Length),
+            MinInSyncReplicas = Math.Min(int.TryParse(minInSync, out int set) ? set : UnstoredMinInSync(shared, partition), partition.Replicas.Length),
             Election = isUncleanEnabled ? Election.Unclean : Election.Online,
             MinEpochFromDisk = shared.HasClockEpochs ? epochs.StartEpoch : 0,
             FindCandidates = () => survey.CanCompare(image, partition) ? survey.CandidatesOf(image, topic, partitionId) : null,
@@ -51,6 +50,11 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
                 : null,
         };
     }
+
+    /// <summary>Eligible replicas rely on the leader's minimum, about which this node's file says nothing.</summary>
+    private int UnstoredMinInSync(Shared shared, PartitionRegistration partition) => shared.IsElrEnabled
+        ? DefaultReplicas.AssuredMinInSyncOf(partition, shared.Image.Cluster)
+        : options.MinInSyncReplicas ?? DefaultReplicas.MinInSyncOf(partition);
 
     private static bool IsOnline(MetadataImage image, PartitionRegistration partition, int broker) =>
         partition.Replicas.IndexOf(broker) is var index && (index < 0 || image.Cluster.Broker(broker)!.IsOnline(partition.Directories[index]));
@@ -66,7 +70,7 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
 
         public bool HasClockEpochs { get; } = ClockEpochs.ApplyTo(image);
 
-        public string? MinInSync { get; } = image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(MinInSyncReplicas);
+        public string? MinInSync { get; } = image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(DefaultReplicas.MinInSyncKey);
 
         public string? Unclean { get; } = image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(UncleanLeaderElection);
 

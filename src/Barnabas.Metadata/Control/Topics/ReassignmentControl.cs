@@ -1,3 +1,4 @@
+using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Metadata.Rules;
@@ -10,7 +11,7 @@ namespace Barnabas.Metadata.Control.Topics;
 /// Starts, cancels and lists partition reassignments (KIP-455). A reassignment completes automatically when the new replicas are in sync, see
 /// <see cref="PartitionChange"/>. Stateless: the image is the state.
 /// </summary>
-internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignment assignment)
+internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignment assignment, TopicDefaults defaults)
 {
     /// <summary>The maximum number of partitions that one request may reassign, because it is appended as one batch.</summary>
     private const int MaxPartitionsPerRequest = 10_000;
@@ -107,7 +108,7 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
             : Cancel($"{name}:{asked.PartitionIndex}", partition, change);
         if (!error.IsFailure && asked.Replicas is { Count: var replicas } && replicas != TopicShape.ReplicasOf(partition))
         {
-            TopicShape shape = TopicShape.Of(image, topic) with { Replicas = TopicShape.ReplicasOf(partition) };
+            TopicShape shape = TopicShape.Of(image, topic) with { Replicas = TopicShape.ReplicasOf(partition), Defaults = defaults.In(image) };
             error = TopicRules.Of(image).CheckChange(shape, shape with { Replicas = replicas });
         }
 

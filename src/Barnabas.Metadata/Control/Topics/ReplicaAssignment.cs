@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Barnabas.Metadata.Control.Placement;
-using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
@@ -141,13 +140,7 @@ internal sealed class ReplicaAssignment(int maxReplicationFactor, Random random)
         IEnumerable<UsableBroker> leaving = image.Cluster.Brokers.Values
             .Where(static broker => broker is { InControlledShutdown: true, Fenced: false, TakesNewReplicas: true })
             .Select(static broker => new UsableBroker(broker.Id, broker.Rack, true));
-        return image.Features.Migration != MigrationState.ZooKeeper ? leaving : leaving.Concat(image.Topics.ById.Values
-            .SelectMany(static topic => topic.Partitions)
-            .SelectMany(static partition => partition.Replicas.Except(partition.RemovingReplicas))
-            .Where(id => image.Cluster.Broker(id) is null)
-            .Distinct()
-            .Order()
-            .Select(static id => new UsableBroker(id, null, true)));
+        return leaving.Concat(DefaultReplicas.ForgottenBrokers(image).Order().Select(static id => new UsableBroker(id, null, true)));
     }
 
     private static ApiError Invalid(string message) => new(ErrorCode.InvalidReplicaAssignment, message);

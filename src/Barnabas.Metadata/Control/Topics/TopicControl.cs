@@ -153,7 +153,7 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
             ErrorMessage = null,
             NumPartitions = partitions.Count,
             ReplicationFactor = (short)partitions[0].Replicas.Length,
-            Configs = validator.DescribeTopic(image.Configurations, settings),
+            Configs = validator.DescribeTopic(image.Configurations, settings, DefaultReplicas.MinInSyncOf(partitions[0])),
         };
         return ApiError.None;
     }
@@ -190,7 +190,9 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
         }
 
         int count = topic.NumPartitions == -1 ? options.DefaultPartitions : topic.NumPartitions;
-        short factor = topic.ReplicationFactor == -1 ? options.DefaultReplicationFactor : topic.ReplicationFactor;
+        short factor = topic.ReplicationFactor == -1
+            ? options.DefaultReplicationFactor ?? DefaultReplicas.FactorIn(image)
+            : topic.ReplicationFactor;
         string prefix = $"Unable to replicate the partition {factor} time(s): ";
 
         // The first broker that starts with a store creates this topic, while the others are still fenced.

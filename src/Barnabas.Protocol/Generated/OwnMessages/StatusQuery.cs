@@ -24,7 +24,7 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
 
     public bool WithRestores { get; set; }
 
-    public bool WithUnflushed { get; set; }
+    public bool WithNotices { get; set; }
 
     public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
@@ -50,7 +50,7 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
                     WithRestores = reader.ReadBoolean();
                     break;
                 case 1:
-                    WithUnflushed = reader.ReadBoolean();
+                    WithNotices = reader.ReadBoolean();
                     break;
                 default:
                     (UnknownTaggedFields ??= []).Add(reader.ReadUnknownTag(tag, end));
@@ -67,8 +67,8 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
         int tags = UnknownTaggedFields?.Count ?? 0;
         bool hasWithRestores = WithRestores;
         tags += hasWithRestores ? 1 : 0;
-        bool hasWithUnflushed = WithUnflushed;
-        tags += hasWithUnflushed ? 1 : 0;
+        bool hasWithNotices = WithNotices;
+        tags += hasWithNotices ? 1 : 0;
         writer.WriteUnsignedVarint((uint)tags);
         int unknown = 0;
         if (hasWithRestores)
@@ -78,11 +78,11 @@ internal sealed class StatusQuery : IMessageType<StatusQuery>
             writer.WriteBoolean(WithRestores);
             writer.EndTag(start);
         }
-        if (hasWithUnflushed)
+        if (hasWithNotices)
         {
             unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 1);
             int start = writer.BeginTag(1);
-            writer.WriteBoolean(WithUnflushed);
+            writer.WriteBoolean(WithNotices);
             writer.EndTag(start);
         }
         writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);

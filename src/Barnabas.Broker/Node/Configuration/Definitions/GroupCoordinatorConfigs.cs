@@ -136,7 +136,7 @@ internal static class GroupCoordinatorConfigs
 
     public static readonly ConfigKey<short> OffsetsTopicReplicationFactor =
         Theme.Short("offsets.topic.replication.factor", High).Default(3).AtLeast(1).ActedOn()
-            .Doc("Replicas of __consumer_offsets.");
+            .Doc("Replicas of __consumer_offsets; unless set, one for each broker, up to three.");
 
     public static readonly ConfigKey<int> OffsetsTopicSegmentBytes =
         Theme.Int("offsets.topic.segment.bytes", High).Default(104_857_600).AtLeast(1).ActedOn()

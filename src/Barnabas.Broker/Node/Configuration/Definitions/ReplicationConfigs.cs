@@ -10,7 +10,7 @@ internal static class ReplicationConfigs
 
     public static readonly ConfigKey<int> MinInSyncReplicas =
         Theme.Int("min.insync.replicas", High, ClusterWide).Default(1).AtLeast(1).ActedOn()
-            .Doc("Smallest number of in-sync replicas for a write with acks=all.");
+            .Doc("Smallest number of in-sync replicas for a write with acks=all; unless set, 2 with three replicas or more.");
 
     public static readonly ConfigKey<bool> UncleanLeaderElectionEnable =
         Theme.Boolean("unclean.leader.election.enable", High, ClusterWide).Default(false).ActedOn()

@@ -55,7 +55,7 @@ internal static class ServerConfigs
 
     public static readonly ConfigKey<int> NumPartitions =
         Theme.Int("num.partitions", Medium).Default(1).AtLeast(1).ActedOn()
-            .Doc("Number of partitions of a new topic that does not specify it.");
+            .Doc("Number of partitions of a new topic that does not specify it; unless set, one replica for each broker, up to three.");
 
     public static readonly ConfigKey<int> DefaultReplicationFactor =
         Theme.Int("default.replication.factor", Medium).Default(1).ActedOn()

@@ -148,7 +148,7 @@ internal static class SharingConfigs
 
     public static readonly ConfigKey<short> ShareCoordinatorStateTopicReplicationFactor =
         Theme.Short("share.coordinator.state.topic.replication.factor", High).Default(3).AtLeast(1).ActedOn()
-            .Doc("Replicas of __share_group_state; unless set, on fewer than three brokers at most offsets.topic.replication.factor.");
+            .Doc("Replicas of __share_group_state; unless set, one for each broker, up to three.");
 
     public static readonly ConfigKey<short> ShareCoordinatorStateTopicMinIsr =
         Theme.Short("share.coordinator.state.topic.min.isr", High).Default(2).AtLeast(1).ActedOn()

@@ -178,7 +178,7 @@ internal static class TopicConfigs
     public static readonly ConfigKey<int> MinInSyncReplicas =
         Theme.Int("min.insync.replicas", Medium, ClusterWide).Default(1).AtLeast(1)
             .From(ReplicationConfigs.MinInSyncReplicas).ActedOn()
-            .Doc("Smallest number of in-sync replicas for a write with acks=all.");
+            .Doc("Smallest number of in-sync replicas for a write with acks=all; unless set, 2 with three replicas or more.");
 
     public static readonly ConfigKey<bool> Preallocate =
         Theme.Boolean("preallocate", Medium, ClusterWide).Default(false).From(LogsConfigs.LogPreallocate).ActedOn()

@@ -48,7 +48,7 @@ internal static class TransactionsConfigs
 
     public static readonly ConfigKey<short> TransactionStateLogReplicationFactor =
         Theme.Short("transaction.state.log.replication.factor", High).Default(3).AtLeast(1).ActedOn()
-            .Doc("Replicas of __transaction_state.");
+            .Doc("Replicas of __transaction_state; unless set, one for each broker, up to three.");
 
     public static readonly ConfigKey<int> TransactionStateLogMinIsr =
         Theme.Int("transaction.state.log.min.isr", High).Default(2).AtLeast(1).ActedOn()
