@@ -117,6 +117,7 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
             ["offsets.topic.replication.factor"] = $"{Machines.Count}",
             ["transaction.state.log.num.partitions"] = $"{Routes.Partitions}",
             ["transaction.state.log.replication.factor"] = $"{Machines.Count}",
+            ["share.coordinator.state.topic.replication.factor"] = $"{Machines.Count}",
             ["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "500",
             ["unclean.leader.election.interval.ms"] = "2000",
             ["group.min.session.timeout.ms"] = $"{Member.SessionMs}",

@@ -78,6 +78,8 @@ public sealed class DescribeConfigsHandlerTests
     [Fact]
     public async Task Broker_without_a_name_has_the_defaults_of_the_cluster()
     {
+        await _controller.IncrementalAlterConfigsAsync(
+            new() { Resources = [new() { ResourceType = 4, ResourceName = "", Configs = [new() { Name = "min.insync.replicas", Value = "1" }] }] });
         var request = One(Broker, "");
         request.IncludeSynonyms = true;
         var minIsr = Assert.Single(Assert.Single((await Handler.AskAsync(4, request)).Results).Configs);

@@ -198,6 +198,20 @@ public sealed class TopicRestoreTests
         Assert.Equal(["retention.bytes", "retention.ms", "segment.ms"], site.Kafka.Broker.Image.Configurations.OfTopic("orders").Keys);
     }
 
+    [Fact]
+    public async Task A_topic_comes_back_with_its_replicas_while_a_broker_is_down()
+    {
+        await using var site = await LostCluster.StartAsync(3);
+        await FillAsync(site, [], "a0");
+        await DeleteAsync(site);
+        await site.Kafka.Node(3).StopAsync();
+
+        (await RestoreAsync(site)).Succeeded();
+
+        Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
+        Assert.Equal(3, site.Kafka.Broker.Image.Topics.Partition("orders", 0)!.Replicas.Length);
+    }
+
     private static async Task FillAsync(LostCluster site, (string, string)[] settings, params string[] keys)
     {
         await site.Kafka.CreateTopicAsync("orders", 1, settings);
