@@ -24,6 +24,17 @@ internal sealed class QuorumSite : IAsyncDisposable
 
     public KafkaBroker Controller { get; private set; } = null!;
 
+    /// <summary>Apache Kafka's values for the controller, so that a test can write to the last of three replicas.</summary>
+    private string[] ReplicaSettings { get; init; } = ["default.replication.factor=1", "min.insync.replicas=1"];
+
+    /// <summary>Starts a site in which nobody has set the replication factor or <c>min.insync.replicas</c>.</summary>
+    public static async Task<QuorumSite> StartWithDefaultReplicasAsync()
+    {
+        var site = new QuorumSite { ReplicaSettings = [] };
+        await site.StartControllerAgainAsync(adjust: null);
+        return site;
+    }
+
     public static async Task<QuorumSite> StartAsync(Func<BrokerOptions, BrokerOptions>? adjust = null, params string[] settings)
     {
         var site = new QuorumSite();
@@ -42,7 +53,7 @@ internal sealed class QuorumSite : IAsyncDisposable
             "inter.broker.listener.name=BROKERS",
         ];
         var site = new QuorumSite();
-        site.Controller = await site.StartNodeAsync("controller", adjust, [.. combined, .. settings]);
+        site.Controller = await site.StartNodeAsync("controller", adjust, [.. combined, .. settings, .. site.ReplicaSettings]);
         return site;
     }
 
@@ -61,7 +72,10 @@ internal sealed class QuorumSite : IAsyncDisposable
     }
 
     public async Task StartControllerAgainAsync(Func<BrokerOptions, BrokerOptions>? adjust, params string[] settings) =>
-        Controller = await StartNodeAsync("controller", adjust, ["node.id=9", "process.roles=controller", "listeners=CONTROLLERS://controller:9093", .. settings]);
+        Controller = await StartNodeAsync(
+            "controller",
+            adjust,
+            ["node.id=9", "process.roles=controller", "listeners=CONTROLLERS://controller:9093", .. settings, .. ReplicaSettings]);
 
     /// <summary>Partition 0 of a topic, as the controller has committed it.</summary>
     public PartitionRegistration PartitionOf(string topic) => Controller.Image.Topics.Partition(topic, 0)!;

@@ -21,7 +21,7 @@ public sealed class DefaultReplicasTests
     [InlineData(4, 3, "2")]
     public async Task All_topics_fit_the_cluster(int brokers, int replicas, string minimum)
     {
-        await using var site = await QuorumSite.StartAsync();
+        await using var site = await QuorumSite.StartWithDefaultReplicasAsync();
         KafkaBroker last = (await StartBrokersAsync(site, brokers, "offsets.topic.num.partitions=1"))[^1];
         await using var admin = ZooKeeperSite.AdminOf(last);
 
@@ -42,7 +42,7 @@ public sealed class DefaultReplicasTests
     [Fact]
     public async Task Last_of_three_replicas_acknowledges_nothing_but_last_of_two_does()
     {
-        await using var site = await QuorumSite.StartAsync();
+        await using var site = await QuorumSite.StartWithDefaultReplicasAsync();
         KafkaBroker[] brokers = await StartBrokersAsync(site, 3);
         await QuorumSite.CreateTopicAsync(brokers[0], "three", 1, 2, 3);
         await QuorumSite.CreateTopicAsync(brokers[0], "two", 1, 2);
@@ -59,7 +59,7 @@ public sealed class DefaultReplicasTests
     [Fact]
     public async Task Leader_with_a_lower_minimum_in_its_file_leaves_no_replica_eligible()
     {
-        await using var site = await QuorumSite.StartAsync();
+        await using var site = await QuorumSite.StartWithDefaultReplicasAsync();
         KafkaBroker leader = await site.StartBrokerAsync(1, settings: $"{Minimum}=1");
         KafkaBroker[] followers = [await site.StartBrokerAsync(2), await site.StartBrokerAsync(3)];
         await QuorumSite.CreateTopicAsync(leader, "orders", 1, 2, 3);
@@ -74,7 +74,7 @@ public sealed class DefaultReplicasTests
     [Fact]
     public async Task Topic_takes_writes_while_it_waits_for_further_replicas()
     {
-        await using var site = await QuorumSite.StartAsync();
+        await using var site = await QuorumSite.StartWithDefaultReplicasAsync();
         KafkaBroker[] brokers = await StartBrokersAsync(site, 3);
         await QuorumSite.CreateTopicAsync(brokers[0], "orders", 1);
         await brokers[1].StopAsync();
@@ -105,7 +105,7 @@ public sealed class DefaultReplicasTests
     [Fact]
     public async Task Internal_topic_waits_for_the_brokers_that_the_default_factor_announces()
     {
-        await using var site = await QuorumSite.StartAsync();
+        await using var site = await QuorumSite.StartWithDefaultReplicasAsync();
         KafkaBroker broker = await site.StartBrokerAsync(1, settings: "default.replication.factor=3");
 
         var found = await ZooKeeperSite.CallAsync(broker, new FindCoordinatorRequest { Key = "billing" }, 3);
