@@ -1,6 +1,5 @@
 using Barnabas.Broker.Groups;
 using Barnabas.Broker.History;
-using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Broker.Status;
