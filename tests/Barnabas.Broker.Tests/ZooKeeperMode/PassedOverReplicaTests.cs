@@ -13,7 +13,7 @@ public sealed class PassedOverReplicaTests
     [InlineData(true)]
     public async Task Replica_that_returns_after_the_leader_has_recovered_marks_its_records(bool isMovedAway)
     {
-        await using var site = await ZooKeeperSite.StartAsync(brokers: 3);
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 3, settings: ["min.insync.replicas=1"]);
         await site.CreateTopicAsync("orders", 2, 1, 3);
         await site.ProduceAsync(2, "orders");
         await site[1].StopAsync();
@@ -54,7 +54,7 @@ public sealed class PassedOverReplicaTests
     [InlineData(true, true)]
     public async Task Last_leader_passes_over_an_absent_replica_only_after_an_unclean_stop(bool isUnclean, bool returnsAlone)
     {
-        await using var site = await ZooKeeperSite.StartAsync(brokers: 3);
+        await using var site = await ZooKeeperSite.StartAsync(brokers: 3, settings: ["min.insync.replicas=1"]);
         await site.CreateTopicAsync("orders", 1, 2, 3);
         await site.ProduceAsync(1, "orders");
         await site[3].StopAsync();

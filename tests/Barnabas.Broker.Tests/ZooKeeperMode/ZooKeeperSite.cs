@@ -43,9 +43,12 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
 
     public KafkaBroker this[int id] => _nodes[$"{id}"];
 
-    public static async Task<ZooKeeperSite> StartAsync(int brokers = 0)
+    /// <summary>The settings of every node, unless its own say otherwise.</summary>
+    private string[] CommonSettings { get; init; } = [];
+
+    public static async Task<ZooKeeperSite> StartAsync(int brokers = 0, string[]? settings = null)
     {
-        var site = new ZooKeeperSite();
+        var site = new ZooKeeperSite { CommonSettings = settings ?? [] };
         var security = new ServerSecurity { Passwords = new Dictionary<string, string> { ["kafka"] = "secret" } };
         site.Server = await ZooKeeperServer.StartAsync(new(site.DirectoryOf("zookeeper")) { Serving = new() { Security = security, TickMs = 100, MaxSessionTimeoutMs = 60_000 } });
         site.Tool = new(new(ConnectString.Parse($"{site.Server.Address}/kafka")) { Threads = Threads.System, SessionTimeout = TimeSpan.FromMinutes(1) });
@@ -76,7 +79,7 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
     public async Task<KafkaBroker> StartNodeAsync(string name, params string[] settings)
     {
         await (_nodes.GetValueOrDefault(name)?.StopAsync() ?? Task.CompletedTask);
-        string[] all = [$"zookeeper.connect={Server.Address}/kafka", "listeners=PLAINTEXT://127.0.0.1:0", $"log.dirs={DirectoryOf(name)}", "log.retention.ms=-1", .. settings];
+        string[] all = [$"zookeeper.connect={Server.Address}/kafka", "listeners=PLAINTEXT://127.0.0.1:0", $"log.dirs={DirectoryOf(name)}", "log.retention.ms=-1", .. CommonSettings, .. settings];
         var properties = all.Select(static line => line.Split('=', 2)).GroupBy(static pair => pair[0], static pair => pair[1])
             .Where(static values => values.Last().Length > 0).ToDictionary(static values => values.Key, static values => values.Last());
         return _nodes[name] = await KafkaBroker.StartAsync(

@@ -25,7 +25,7 @@ public sealed partial class ToolsPageTests
     {
         string path = Path.Combine(Repository.Root, "docs", name);
         string page = await File.ReadAllTextAsync(path);
-        await using var cluster = ToolsCluster.Empty(ToolsCluster.Authorizer);
+        await using var cluster = ToolsCluster.ForManual();
         await cluster.InitializeAsync();
         using var checkout = new Checkout();
         Directory.CreateSymbolicLink(Path.Combine(checkout.Root, "data"), cluster.LogDirectory);
@@ -63,7 +63,7 @@ public sealed partial class ToolsPageTests
                 continue;
             }
 
-            await using var cluster = ToolsCluster.Empty(ToolsCluster.Authorizer);
+            await using var cluster = ToolsCluster.ForManual();
             await cluster.InitializeAsync();
             using var checkout = new Checkout();
             Directory.CreateSymbolicLink(Path.Combine(checkout.Root, "data"), cluster.LogDirectory);

@@ -24,6 +24,7 @@ public sealed class ToolsCluster : IAsyncLifetime
 
     private KafkaCluster _kafka = null!;
     private bool _isEmpty;
+    private bool _isForManual;
     private string? _directory;
     private (string Key, string Value)[] _settings = [];
 
@@ -39,15 +40,21 @@ public sealed class ToolsCluster : IAsyncLifetime
     /// <summary>One with nothing in it, not started yet.</summary>
     public static ToolsCluster Empty(params (string Key, string Value)[] settings) => new() { _isEmpty = true, _settings = settings };
 
+    /// <summary>An empty one that keeps ACLs and has our own default for <c>min.insync.replicas</c>, not started yet.</summary>
+    public static ToolsCluster ForManual() => new() { _isEmpty = true, _isForManual = true, _settings = Authorizer };
+
     /// <summary>One with the log directories a and b in <see cref="LogDirectory"/>, and nothing in them, not started yet.</summary>
     public static ToolsCluster WithTwoDirectories() => new() { _isEmpty = true, _directory = Directory.CreateTempSubdirectory("barnabas-tools-").FullName };
 
     public async ValueTask InitializeAsync()
     {
         var configuration = new Dictionary<string, string>(_settings.ToDictionary()) { ["log.retention.ms"] = "", ["group.share.assignment.interval.ms"] = "" };
+        if (!_isForManual)
+        {
+            // Apache Kafka stores this value for a new cluster, and the tools show it.
+            configuration.TryAdd("min.insync.replicas", "1");
+        }
 
-        // Apache Kafka stores this value for a new cluster, and the tools show it.
-        configuration.TryAdd("min.insync.replicas", "1");
         if (_directory is { } parent)
         {
             configuration["log.dirs"] = $"{parent}/a,{parent}/b";
