@@ -1,4 +1,5 @@
 using System.Buffers;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Compaction;
@@ -211,7 +212,8 @@ internal sealed class PartitionLog
         _appends.Flushed(_appends.AsLeader(batch, leaderEpoch, AppendOrigin.Coordinator, end));
 
     /// <inheritdoc cref="LogAppends.AsCopy"/>
-    internal AppendResult AppendCopy(Memory<byte> envelope, int leaderEpoch) => _appends.AsCopy(envelope, leaderEpoch);
+    internal AppendResult AppendCopy(Memory<byte> envelope, int leaderEpoch, Arrival? arrival = null) =>
+        _appends.AsCopy(envelope, leaderEpoch, arrival);
 
     /// <summary>
     /// Like <see cref="AppendAsLeader"/>, but never waits for the disk: returns false, with nothing changed, if the append would have to. If a flush is due
@@ -239,13 +241,24 @@ internal sealed class PartitionLog
     /// Appends batches from a leader at the offsets that they have. An incomplete batch at the end, as in any fetch response, is left out. Returns
     /// OffsetOutOfRange if the batches start below the log end offset.
     /// </summary>
-    public AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches) => _appends.Flushed(_appends.AsFollower(batches));
+    public AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches, Arrival? arrival = null) =>
+        _appends.Flushed(_appends.AsFollower(batches, leaderEpoch: null, arrival));
 
-    /// <summary>Like <see cref="AppendAsFollower(ReadOnlyMemory{byte})"/>, but never flushes.</summary>
-    internal AppendResult AppendUnflushedAsFollower(ReadOnlyMemory<byte> batches) => _appends.AsFollower(batches);
+    /// <summary>Like <see cref="AppendAsFollower(ReadOnlyMemory{byte}, Arrival?)"/>, but never flushes.</summary>
+    internal AppendResult AppendUnflushedAsFollower(ReadOnlyMemory<byte> batches, Arrival? arrival = null) =>
+        _appends.AsFollower(batches, leaderEpoch: null, arrival);
 
-    /// <summary>Like <see cref="AppendAsFollower(ReadOnlyMemory{byte})"/>, but only while the log follows the leader of that epoch. Never flushes.</summary>
-    internal AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch) => _appends.AsFollower(batches, leaderEpoch);
+    /// <summary>Like <see cref="AppendAsFollower(ReadOnlyMemory{byte}, Arrival?)"/>, but only while the log follows the leader of that epoch. Never flushes.</summary>
+    internal AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch, Arrival? arrival = null) =>
+        _appends.AsFollower(batches, leaderEpoch, arrival);
+
+    /// <summary>The arrivals of the local segments, by offset.</summary>
+    internal IEnumerable<Arrival> Arrivals => _state.Arrivals.All;
+
+    /// <summary>Returns the arrival that a copy of the records just read at an offset has to get, in either tier.</summary>
+    internal Arrival? ArrivalOf(long offset) => offset < LocalLogStartOffset && _history.Remote?.Find(offset, _history.Known) is { } range
+        ? new Arrival(range.Segment.StartOffset, Math.Min(range.Segment.MaxTimestampMs, _state.Context.Now))
+        : _state.Arrivals.Of(offset);
 
     /// <summary>
     /// Returns the batches below <paramref name="maxOffsetExclusive"/>, starting with the one that contains <paramref name="offset"/>, as a range of a segment

@@ -62,6 +62,9 @@ internal sealed class NodeConfiguration(Settings settings, int id)
         {
             // A broker whose clock is behind would rightly refuse records from the future.
             properties["log.message.timestamp.after.max.ms"] = $"{long.MaxValue}";
+
+            // One whose clock is ahead would rightly keep its records until that time, even on a full disk.
+            properties["barnabas.log.keep.late.records"] = "false";
         }
 
         if (!settings.FlushesEveryRecord)

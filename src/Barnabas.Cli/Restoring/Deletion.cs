@@ -24,6 +24,8 @@ internal sealed record Deletion(TopicState Before, TopicState After, int Partiti
     /// <summary>Whether the topic's limits would have kept the records.</summary>
     public bool IsEarly => IsEarlyFor(Before.Limits) && IsEarlyFor(After.Limits);
 
+    private long ArrivedMs => Before.Copies[Partition].ArrivalBelow(Offsets.End)?.TimeMs ?? -1;
+
     /// <summary>
     /// Retention by size leaves at least its limit. The size of the rest is an estimate, so half of that is enough.
     /// </summary>
@@ -32,7 +34,7 @@ internal sealed record Deletion(TopicState Before, TopicState After, int Partiti
         Retention retention = RestoredLimits.RetentionOf(limits);
         LogCopy rest = After.Copies[Partition];
         return BytesPerOffset > 0
-            && After.Kept.TimeMs + ToleranceMs - NewestMs < retention.MaxAgeMs
+            && After.Kept.TimeMs + ToleranceMs - Math.Max(NewestMs, ArrivedMs) < retention.MaxAgeMs
             && (rest.End - rest.Start) * BytesPerOffset < retention.MaxBytes / 2;
     }
 }

@@ -37,6 +37,9 @@ internal sealed class CopyBatches(long expectedEnd, long position) : IDisposable
     /// <summary>At or below the first offset that the source lacks, or null if it has all. Aborted batches are no gap.</summary>
     public long? FirstGap { get; private set; }
 
+    /// <summary>That of the batches in the source, if they came late.</summary>
+    public Arrival? Arrival { get; init; }
+
     /// <summary>Called with the first and last offset of each transaction marker and each aborted batch, in order.</summary>
     public Action<long, long>? OnWithoutRecords { get; init; }
 

@@ -95,7 +95,12 @@ internal sealed class CopyWriter(ClusterClient cluster)
     private static ProduceRequest.PartitionProduceData DataOf(CopyAppend append)
     {
         CopyBatches batches = append.Batches ?? new CopyBatches(CopyEnvelope.AnyEnd, CopyEnvelope.AnyEnd);
-        return new() { Index = append.Partition.Partition, Records = new RecordData(batches.Enclose(append.Setting)) };
+        return new()
+        {
+            Index = append.Partition.Partition,
+            Records = new RecordData(batches.Enclose(append.Setting)),
+            UnknownTaggedFields = ArrivalField.Append(fields: null, batches.Arrival),
+        };
     }
 
     /// <summary>Looks up the leaders that are not known, and returns why some are still not.</summary>

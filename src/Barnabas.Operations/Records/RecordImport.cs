@@ -136,7 +136,7 @@ internal sealed class RecordImport
         long age = Time.GetUtcNow().ToUnixTimeMilliseconds() - written;
         if (Retention is not { } retention)
         {
-            Warn($"The settings of {Topic} cannot be read. Records that are older than its retention will be deleted.");
+            Warn($"The settings of {Topic} cannot be read. Apache Kafka deletes records that are older than the retention.");
         }
         else if (Settings?.Find("message.timestamp.type")?.Value == "LogAppendTime")
         {
@@ -145,13 +145,13 @@ internal sealed class RecordImport
         else if (age > retention.MaxAgeMs)
         {
             throw new FormatException(
-                $"its timestamp is {DateTimeOffset.FromUnixTimeMilliseconds(written):u}, and {Topic} {retention}, so "
-                + $"the record could be deleted within minutes. Run 'barnabas topics set {Topic} retention=forever', "
-                + "or add --new-timestamps. --keep-timestamps skips this check.");
+                $"its timestamp is {DateTimeOffset.FromUnixTimeMilliseconds(written):u}, and {Topic} {retention}. "
+                + "Barnabas counts that time from now, but on Apache Kafka the record could be deleted within minutes. "
+                + $"Run 'barnabas topics set {Topic} retention=forever', or add --new-timestamps. --keep-timestamps skips this check.");
         }
         else if (retention.MaxAgeMs - age < Math.Min(age, TimeSpan.MillisecondsPerDay))
         {
-            Warn($"{Topic} {retention}, so some of these records expire within a day.");
+            Warn($"{Topic} {retention}, so on Apache Kafka some of these records expire within a day.");
         }
 
         return timestamp;

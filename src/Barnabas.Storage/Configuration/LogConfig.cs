@@ -29,6 +29,9 @@ internal sealed record LogConfig
     /// <summary><c>retention.ms</c>; -1 for no limit.</summary>
     public long RetentionMs { get; init; } = 7 * 24 * 3600_000L;
 
+    /// <summary><c>barnabas.log.keep.late.records</c>: a record's age counts from its append, if its timestamp is earlier.</summary>
+    internal bool KeepsLateRecords { get; init; }
+
     /// <summary><c>file.delete.delay.ms</c></summary>
     public long FileDeleteDelayMs
     {

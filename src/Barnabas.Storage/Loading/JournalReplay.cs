@@ -146,7 +146,7 @@ internal sealed class JournalReplay(LogDirectory directory, StorageContext conte
     {
         foreach (string folder in _segments.Values.Select(static segment => Path.GetDirectoryName(segment.Path)!))
         {
-            directory.Room.WithReserve(() => new LogNotes(_disk, folder, []).NoteLost(true));
+            directory.Room.WithReserve(() => new LogNotes(_disk, folder, names: []).NoteLost(true));
             directory.Syncer.SyncDirectory(folder);
         }
 

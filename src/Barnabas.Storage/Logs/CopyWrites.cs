@@ -12,7 +12,7 @@ namespace Barnabas.Storage.Logs;
 internal sealed class CopyWrites(LogState state, LogWriter writer, FollowerWriter follower)
 {
     /// <summary>Appends checked batches at their offsets. Whether that succeeds or they do not fit, the last offset is the log's.</summary>
-    public AppendResult Append(ReadOnlyMemory<byte> batches, uint settingId, long expectedEnd, int leaderEpoch)
+    public AppendResult Append(ReadOnlyMemory<byte> batches, uint settingId, long expectedEnd, int leaderEpoch, Arrival? arrival)
     {
         if (state.Config.MirrorId != settingId)
         {
@@ -38,7 +38,7 @@ internal sealed class CopyWrites(LogState state, LogWriter writer, FollowerWrite
         }
 
         bool beginsEpochWithGap = first > end && state.Epochs.EpochOf(end - 1) != leaderEpoch;
-        return beginsEpochWithGap ? AppendAfterMarker(batches, leaderEpoch) : follower.Append(batches);
+        return beginsEpochWithGap ? AppendAfterMarker(batches, leaderEpoch, arrival) : follower.Append(batches, arrival);
     }
 
     /// <summary>Returns the outcome for a producer or a coordinator, whose batch is not written.</summary>
@@ -78,7 +78,7 @@ internal sealed class CopyWrites(LogState state, LogWriter writer, FollowerWrite
     /// A leader's epoch begins at its log end, but followers see it begin with its first batch. If they differed, a follower that
     /// becomes the leader would let a third replica keep diverged records in the gap.
     /// </summary>
-    private AppendResult AppendAfterMarker(ReadOnlyMemory<byte> batches, int leaderEpoch)
+    private AppendResult AppendAfterMarker(ReadOnlyMemory<byte> batches, int leaderEpoch, Arrival? arrival)
     {
         byte[] marker = CopyEnvelope.Marker(state.LogEndOffset);
         RecordBatchStamp.SetPartitionLeaderEpoch(marker, leaderEpoch);
@@ -88,7 +88,7 @@ internal sealed class CopyWrites(LogState state, LogWriter writer, FollowerWrite
             return marked;
         }
 
-        AppendResult result = follower.Append(batches);
+        AppendResult result = follower.Append(batches, arrival);
         return result.ErrorCode == ErrorCode.None || state.IsFailed ? result with { SizeInBytes = result.SizeInBytes + marker.Length } : marked;
     }
 }

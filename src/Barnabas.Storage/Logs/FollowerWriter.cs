@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
@@ -13,7 +14,7 @@ internal sealed class FollowerWriter(LogState state, LogWriter writer)
     /// <summary>
     /// Appends checked batches. If the disk fills up after the first write, the result covers the batches up to there, and the next append reports the failure.
     /// </summary>
-    public AppendResult Append(ReadOnlyMemory<byte> batches)
+    public AppendResult Append(ReadOnlyMemory<byte> batches, Arrival? arrival = null)
     {
         if (!writer.TryCheckOffsets(batches.Span, out long first, out _, out AppendResult result))
         {
@@ -23,7 +24,7 @@ internal sealed class FollowerWriter(LogState state, LogWriter writer)
         for (int written = 0; written < batches.Length;)
         {
             (int length, long lastOffset, long rollAt) = NextWrite(batches.Span[written..]);
-            AppendResult part = writer.Write(batches.Slice(written, length), rollAt, lastOffset);
+            AppendResult part = writer.Write(batches.Slice(written, length), rollAt, lastOffset, copied: arrival);
             if (part.ErrorCode != ErrorCode.None)
             {
                 return written == 0 || state.IsFailed ? part : result;

@@ -85,7 +85,8 @@ internal sealed class JournaledLog(LogState state, LogFlusher flusher, Journal j
         lock (state.AppendLock)
         {
             mark = state.Mark();
-            if (!_hasNote || !IsContinuedBy(mark) || !state.IsWritable || !state.Syncer.IsSynced(state.Naming))
+            if (!_hasNote || !IsContinuedBy(mark) || !state.IsWritable || !state.Syncer.IsSynced(state.Naming)
+                || state.Arrivals.HasUnsyncedNote)
             {
                 return null;
             }

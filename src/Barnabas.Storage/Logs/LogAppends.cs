@@ -54,7 +54,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// Appends a copy request as the leader. The caller must do a flush that is due. The result's base offset lies as far below the end
     /// as there are records, so that gaps do not count as traffic.
     /// </summary>
-    public AppendResult AsCopy(Memory<byte> envelope, int leaderEpoch)
+    public AppendResult AsCopy(Memory<byte> envelope, int leaderEpoch, Arrival? arrival)
     {
         Memory<byte> batches = envelope[CopyEnvelope.Size..];
         if (CopiedBatches.Prepare(batches.Span, leaderEpoch, out long records) is { } refusal)
@@ -69,7 +69,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         {
             result = state.Role is { } role && role != new LogRole(IsLeader: true, leaderEpoch)
                 ? OutdatedRole()
-                : Copy.Append(batches, CopyEnvelope.SettingId(envelope.Span), CopyEnvelope.ExpectedEnd(envelope.Span), leaderEpoch);
+                : Copy.Append(batches, CopyEnvelope.SettingId(envelope.Span), CopyEnvelope.ExpectedEnd(envelope.Span), leaderEpoch, arrival);
         }
         finally
         {
@@ -84,7 +84,8 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
     /// <summary>Appends. The caller must do a flush that is due.</summary>
     /// <param name="batches">Batches of the leader, the last of which may be incomplete.</param>
     /// <param name="leaderEpoch">The epoch of that leader, or null if the log has no roles.</param>
-    public AppendResult AsFollower(ReadOnlyMemory<byte> batches, int? leaderEpoch = null)
+    /// <param name="arrival">That of the batches in the leader's log.</param>
+    public AppendResult AsFollower(ReadOnlyMemory<byte> batches, int? leaderEpoch, Arrival? arrival)
     {
         RecordBatchFault fault = FetchedBatches.Check(batches.Span, out int validBytes);
         if (fault is not (RecordBatchFault.None or RecordBatchFault.Incomplete))
@@ -122,7 +123,7 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
             ErrorCode error = ErrorCode.None;
             isReset = BatchFrame.TryParse(batches.Span, out BatchFrame first) && first.LeaderEpoch >= 0 && truncation.DropDeletedRecords(out error);
             result = error == ErrorCode.None
-                ? AppendCopied(batches[..validBytes])
+                ? AppendCopied(batches[..validBytes], arrival)
                 : AppendResult.Failed(error, $"The deleted records of {state.TopicPartition} could not be removed from the disk.");
         }
 
@@ -154,12 +155,12 @@ internal sealed class LogAppends(LogState state, LogWriter writer, LogFlusher fl
         return false;
     }
 
-    private AppendResult AppendCopied(ReadOnlyMemory<byte> batches)
+    private AppendResult AppendCopied(ReadOnlyMemory<byte> batches, Arrival? arrival)
     {
         long began = Activity.CopyPace.Begin();
         try
         {
-            return _follower.Append(batches);
+            return _follower.Append(batches, arrival);
         }
         finally
         {

@@ -231,10 +231,12 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
     private void ReportFutureTimestamp(long now)
     {
         LogSegment first = state.Segments.First;
-        if (first.BaseOffset != _reportedFutureBase && SegmentRetention.WaitsForFuture(first, state.Config, now))
+        long arrivedMs = state.Arrivals.ForRetention.TimeBelow(first.BaseOffset + 1);
+        if (first.BaseOffset != _reportedFutureBase && SegmentRetention.WaitsForFuture(first, arrivedMs, state.Config, now))
         {
             _reportedFutureBase = first.BaseOffset;
-            state.Context.Report(new LogEvent.FutureTimestamp(state.TopicPartition, first.BaseOffset, first.LargestTimestamp));
+            long timestamp = Math.Max(first.LargestTimestamp, arrivedMs);
+            state.Context.Report(new LogEvent.FutureTimestamp(state.TopicPartition, first.BaseOffset, timestamp));
         }
     }
 
@@ -251,7 +253,14 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         {
             Notes.Retry();
             (int count, reason) = SegmentRetention.Deletable(
-                state.Segments, state.Config, now, state.LogStartOffset, state.LogEndOffset, Limit, isFull: state.Phase == LogPhase.Full);
+                state.Segments,
+                state.Arrivals.ForRetention,
+                state.Config,
+                now,
+                state.LogStartOffset,
+                state.LogEndOffset,
+                Limit,
+                isFull: state.Phase == LogPhase.Full);
             if (count < state.Segments.Count && IsStuckWithDeletedRecords())
             {
                 count = state.Segments.Count;
@@ -266,6 +275,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
                 deleted++;
             }
 
+            state.Arrivals.RemoveOutdated(now);
             ReportFutureTimestamp(now);
         });
         if (deleted > 0)

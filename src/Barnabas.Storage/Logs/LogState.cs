@@ -56,6 +56,7 @@ internal sealed class LogState
         Deletions = new DeferredDeletions(Context.Disk, Context.OnTimedWork);
         Hold = new LogHold(this);
         Damage = new LogDamage(this);
+        Arrivals = new LogArrivals(this);
         _config = options.Config;
         _directory = options.Directory;
         _segments = loaded.Segments;
@@ -84,6 +85,8 @@ internal sealed class LogState
     public LogHold Hold { get; }
 
     public LogDamage Damage { get; }
+
+    public LogArrivals Arrivals { get; }
 
     public SegmentChain? Chain { get; }
 

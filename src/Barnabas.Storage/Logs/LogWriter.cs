@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Configuration;
@@ -30,8 +31,8 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher, ResumePoints
     }
 
     /// <summary>
-    /// Whether writing these batches only copies them into the page cache. False if they begin a segment, or if they are the
-    /// first ones for a segment since the log was opened.
+    /// Whether writing these batches only copies them into the page cache. False if they begin a segment, if they need a
+    /// note, or if they are the first ones for a segment since the log was opened.
     /// </summary>
     public bool WritesToMemory(ReadOnlySpan<byte> batches)
     {
@@ -44,7 +45,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher, ResumePoints
             maxTimestamp = Math.Max(maxTimestamp, walk.Current.MaxTimestamp);
         }
 
-        return WritesToMemory(batches.Length, lastOffset, maxTimestamp);
+        return WritesToMemory(batches.Length, lastOffset, maxTimestamp) && state.Arrivals.DueFor(maxTimestamp, state.Context.Now) is null;
     }
 
     /// <summary>Like the other overload. Without the append lock, the result is only an estimate.</summary>
@@ -223,7 +224,8 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher, ResumePoints
             : Write(batches, baseOffset, lastOffset, origin);
 
     /// <summary>Writes checked and stamped batches into one segment. If that has to be a new one, it starts at <paramref name="baseOffset"/>.</summary>
-    public AppendResult Write(ReadOnlyMemory<byte> batches, long baseOffset, long lastOffset, AppendOrigin origin = AppendOrigin.Replication)
+    public AppendResult Write(
+        ReadOnlyMemory<byte> batches, long baseOffset, long lastOffset, AppendOrigin origin = AppendOrigin.Replication, Arrival? copied = null)
     {
         if (state.Phase != LogPhase.Open)
         {
@@ -236,9 +238,19 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher, ResumePoints
             ReadOnlySpan<byte> bytes = batches.Span;
             LogSegment active = state.Segments.Active;
             bool isFirst = active.Size == 0 && state.Segments.Count == 1;
-            if (active.ShouldRoll(bytes.Length, MaxTimestampOf(bytes), lastOffset, state.Context.Now, config))
+            long maxTimestamp = MaxTimestampOf(bytes);
+            long now = state.Context.Now;
+            Arrival? arrival = origin == AppendOrigin.Replication ? state.Arrivals.DueFor(copied) : state.Arrivals.DueFor(maxTimestamp, now);
+            if (active.ShouldRoll(bytes.Length, maxTimestamp, lastOffset, now, config)
+                || (arrival is not null && state.Arrivals.ShouldRoll(arrival.Value)))
             {
                 active = RollAt(baseOffset);
+            }
+
+            if (arrival is not null)
+            {
+                state.Arrivals.Note(arrival.Value.TimeMs);
+                flusher.OnNamesChanged();
             }
 
             int size = active.Append(bytes, config.IndexIntervalBytes);

@@ -112,7 +112,7 @@ internal sealed class SalvageChoice(LogState state)
         {
             SegmentSet segments = state.Segments;
             var expired = SegmentRetention.Deletable(
-                segments, state.Config, state.Context.Now, state.LogStartOffset, tail.End, tail.End, isFull: true);
+                segments, state.Arrivals.ForRetention, state.Config, state.Context.Now, state.LogStartOffset, tail.End, tail.End, isFull: true);
             return expired.Count > segments.Floor(tail.End - 1);
         }
     }

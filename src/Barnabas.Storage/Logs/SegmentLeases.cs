@@ -19,7 +19,10 @@ internal static class SegmentLeases
         {
             LogSegment segment = segments[i];
             long next = i + 1 < segments.Count ? segments[i + 1].BaseOffset : state.LogEndOffset;
-            listed[i] = new LocalSegment(segment.BaseOffset, next, segment.Size, segment.LargestTimestamp);
+            listed[i] = new LocalSegment(segment.BaseOffset, next, segment.Size, segment.LargestTimestamp)
+            {
+                ArrivedMs = Math.Max(0, state.Arrivals.ForRetention.TimeBelow(next)),
+            };
         }
 
         return listed;
@@ -100,7 +103,9 @@ internal static class SegmentLeases
             StartOffset = segment.BaseOffset,
             EndOffset = segments[index + 1].BaseOffset - 1,
             Epochs = [.. epochs[first..].Select(entry => entry with { StartOffset = Math.Max(entry.StartOffset, segment.BaseOffset) })],
-            MaxTimestampMs = segment.LargestTimestamp,
+
+            // Remote segments expire by this time. Searches take it only as an upper bound.
+            MaxTimestampMs = Math.Max(segment.LargestTimestamp, state.Arrivals.ForRetention.TimeBelow(segments[index + 1].BaseOffset)),
             Files = new SegmentFiles
             {
                 Log = records,

@@ -20,6 +20,10 @@ internal readonly record struct LogNote(
     private const string ResumePrefix = "resume-";
     private const string GapPrefix = "gap-";
     private const string JournalPrefix = "journal-";
+    private const string ArrivedPrefix = "arrived-";
+
+    /// <summary>The time of a note of <see cref="NoteKind.Arrived"/>, which has no bytes.</summary>
+    public long TimeMs => Bytes;
 
     public string FileName => Kind switch
     {
@@ -31,6 +35,7 @@ internal readonly record struct LogNote(
         NoteKind.Resume => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{ResumePrefix}{From}-{Bytes}")),
         NoteKind.Gap => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{GapPrefix}{From}-{Bytes}")),
         NoteKind.Journal => LogFileNames.Of(Offset, $".{JournalPrefix}{Id:N}"),
+        NoteKind.Arrived => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{ArrivedPrefix}{From}-{TimeMs}")),
         NoteKind.Unchecked => LogFileNames.Of(Offset, IsSuspect ? ".suspect" : ".unchecked"),
         NoteKind.Cut => LogFileNames.Of(Offset, ".cut"),
         NoteKind.Reset => LogFileNames.Of(Offset, ".reset"),
@@ -57,6 +62,8 @@ internal readonly record struct LogNote(
     public static LogNote OfTopic(Guid topicId) => new(NoteKind.Topic, 0, Id: topicId);
 
     public static LogNote OfHome(Guid directoryId) => new(NoteKind.Home, 0, Id: directoryId);
+
+    public static LogNote OfArrival(long baseOffset, long fromMs, long timeMs) => new(NoteKind.Arrived, baseOffset, timeMs, From: fromMs);
 
     /// <summary>Says that the unchecked records of a segment were found damaged. It is removed with the segment's other note of that kind.</summary>
     public static LogNote OfSuspect(long baseOffset) => new(NoteKind.Unchecked, baseOffset, IsSuspect: true);
@@ -125,6 +132,11 @@ internal readonly record struct LogNote(
         if (fact.StartsWith(JournalPrefix, StringComparison.Ordinal))
         {
             return Guid.TryParseExact(fact[JournalPrefix.Length..], "N", out Guid id) ? new LogNote(NoteKind.Journal, offset, Id: id) : null;
+        }
+
+        if (fact.StartsWith(ArrivedPrefix, StringComparison.Ordinal))
+        {
+            return PairIn(fact) is var (fromMs, timeMs) ? OfArrival(offset, fromMs, timeMs) : null;
         }
 
         bool isDropped = fact.StartsWith(DroppedPrefix, StringComparison.Ordinal);

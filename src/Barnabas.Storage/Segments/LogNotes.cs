@@ -7,13 +7,23 @@ namespace Barnabas.Storage.Segments;
 /// The notes in one partition directory. Changes of names become durable in order, so a note needs no sync to precede a later segment. Only a note that
 /// has to precede writes to an existing file needs one: see <see cref="Owe"/>. Thread-safe.
 /// </summary>
-internal sealed class LogNotes(IDisk disk, string directory, string[] names)
+internal sealed class LogNotes(IDisk disk, string directory, List<LogNote> found)
 {
     private volatile string _directory = directory;
-    private ImmutableArray<LogNote> _notes = [.. names.Select(LogNote.Parse).OfType<LogNote>()];
+    private ImmutableArray<LogNote> _notes = [.. found.Where(static note => note.Kind != NoteKind.Arrived)];
+    private ImmutableArray<LogNote> _arrivals = InOrder(found.Where(static note => note.Kind == NoteKind.Arrived));
     private ImmutableArray<LogNote> _owed = [];
 
+    public LogNotes(IDisk disk, string directory, string[] names)
+        : this(disk, directory, names.Select(LogNote.Parse).OfType<LogNote>().ToList())
+    {
+    }
+
+    /// <summary>All notes except the <see cref="Arrivals"/>.</summary>
     public ImmutableArray<LogNote> All => _notes;
+
+    /// <summary>The notes of late records, by offset. Each segment may have one, so the searches for other notes skip them.</summary>
+    public ImmutableArray<LogNote> Arrivals => _arrivals;
 
     /// <summary>The cut or reset that is not finished. There is at most one.</summary>
     public LogNote? Announcement => Find(static note => note.IsAnnouncement);
@@ -172,11 +182,17 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
 
         foreach (LogNote note in _notes.Where(isMeant).OrderBy(static note => note.Offset))
         {
-            disk.DeleteFile(PathOf(note));
-            Forget(note);
+            Remove(note);
         }
 
         return true;
+    }
+
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void Remove(LogNote note)
+    {
+        disk.DeleteFile(PathOf(note));
+        Forget(note);
     }
 
     /// <summary>Adds a note that has to be durable before the next record is written. <see cref="WriteOwed"/> makes it so.</summary>
@@ -206,9 +222,14 @@ internal sealed class LogNotes(IDisk disk, string directory, string[] names)
 
     public void RelocateTo(string path) => _directory = path;
 
+    private static ImmutableArray<LogNote> InOrder(IEnumerable<LogNote> arrivals) =>
+        [.. arrivals.OrderBy(static note => (note.Offset, note.TimeMs))];
+
     private string PathOf(LogNote note) => Path.Combine(_directory, note.FileName);
 
-    private void Remember(LogNote note) => ImmutableInterlocked.Update(ref _notes, notes => notes.Contains(note) ? notes : notes.Add(note));
+    private ref ImmutableArray<LogNote> ListOf(LogNote note) => ref note.Kind == NoteKind.Arrived ? ref _arrivals : ref _notes;
 
-    private void Forget(LogNote note) => ImmutableInterlocked.Update(ref _notes, notes => notes.Remove(note));
+    private void Remember(LogNote note) => ImmutableInterlocked.Update(ref ListOf(note), notes => notes.Contains(note) ? notes : notes.Add(note));
+
+    private void Forget(LogNote note) => ImmutableInterlocked.Update(ref ListOf(note), notes => notes.Remove(note));
 }

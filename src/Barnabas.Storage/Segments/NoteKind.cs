@@ -77,4 +77,10 @@ internal enum NoteKind
 
     /// <summary><c>N.journal-ID.deleted</c>: the journal's entries with this id belong in segment N.</summary>
     Journal,
+
+    /// <summary>
+    /// <c>N.arrived-FROM-TIME.deleted</c>: segment N has taken records since FROM, and got late ones at TIME. For retention,
+    /// no record from N on is older than TIME.
+    /// </summary>
+    Arrived,
 }

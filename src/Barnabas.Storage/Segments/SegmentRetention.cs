@@ -11,7 +11,14 @@ internal static class SegmentRetention
     /// Returns how many segments, from the first on, exceed the retention time or size or are completely below the log start offset, and for which reason.
     /// </summary>
     public static (int Count, string Reason) Deletable(
-        SegmentSet segments, LogConfig config, long now, long logStartOffset, long logEndOffset, long highWatermark, bool isFull = false)
+        SegmentSet segments,
+        ArrivalTimes arrivals,
+        LogConfig config,
+        long now,
+        long logStartOffset,
+        long logEndOffset,
+        long highWatermark,
+        bool isFull = false)
     {
         // While a log is uploaded, its leader decides about the retention of both tiers. A full disk cannot wait for that,
         // because the leader expires only closed and committed segments.
@@ -33,7 +40,8 @@ internal static class SegmentRetention
             }
 
             bool tooMuch = delete && config.RetentionBytes >= 0 && excess >= segment.Size;
-            bool tooOld = delete && !hasRemote && config.RetentionMs >= 0 && now - segment.LargestTimestamp > config.RetentionMs;
+            bool tooOld = delete && !hasRemote && config.RetentionMs >= 0
+                && now - Math.Max(segment.LargestTimestamp, arrivals.TimeBelow(upperBound)) > config.RetentionMs;
             bool belowStart = !last && upperBound <= logStartOffset;
             if (!tooMuch && !tooOld && !belowStart)
             {
@@ -77,8 +85,9 @@ internal static class SegmentRetention
     }
 
     /// <summary>Whether a timestamp keeps the segment for longer than the hour by which Kafka lets a producer's clock be ahead.</summary>
-    public static bool WaitsForFuture(LogSegment segment, LogConfig config, long now) =>
-        config is { Expires: true, RetentionMs: >= 0 } && segment.Size > 0 && segment.LargestTimestamp - now > TimeSpan.MillisecondsPerHour;
+    public static bool WaitsForFuture(LogSegment segment, long arrivedMs, LogConfig config, long now) =>
+        config is { Expires: true, RetentionMs: >= 0 } && segment.Size > 0
+        && Math.Max(segment.LargestTimestamp, arrivedMs) - now > TimeSpan.MillisecondsPerHour;
 
     public static long TotalSize(SegmentSet segments)
     {

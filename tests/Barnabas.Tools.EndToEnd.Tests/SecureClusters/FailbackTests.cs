@@ -119,6 +119,9 @@ public sealed class FailbackTests : IAsyncDisposable
         {
             File.AppendAllLines(
                 file, [$"log.retention.ms={retentionMs}", "log.retention.check.interval.ms=500", "log.initial.task.delay.ms=0", "offsets.topic.num.partitions=1"]);
+
+            // The test imitates a history by its timestamps.
+            File.AppendAllLines(file, ["barnabas.log.keep.late.records=false"]);
             _nodes.Add(RealTool.Start("server", "start", file));
         }
 

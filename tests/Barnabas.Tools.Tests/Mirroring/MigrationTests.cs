@@ -17,6 +17,20 @@ namespace Barnabas.Tools.Tests.Mirroring;
 public sealed class MigrationTests(TwoClusters clusters) : MirrorTestBase(clusters)
 {
     [Fact]
+    public async Task Late_records_expire_in_the_copy_when_they_do_in_the_source()
+    {
+        await Old.CreateTopicAsync(Topic, 1, ("retention.ms", "3600000"));
+        await using var producer = Old.CreateProducer<string?, string?>();
+        await producer.SendAsync(RecordOf("late") with { Timestamp = 1000 });
+
+        await CopyAsync();
+
+        var copy = New.Broker.Logs.Get(new(Topic, 0))!;
+        long expiresMs = Old.Broker.Logs.Get(new(Topic, 0))!.Arrivals.Single().TimeMs + 3_600_000;
+        Assert.Equal([0, 1], [copy.DeleteOldSegments(expiresMs), copy.DeleteOldSegments(expiresMs + 1)]);
+    }
+
+    [Fact]
     public async Task A_move_keeps_committed_records_offsets_settings_and_positions()
     {
         await Old.CreateTopicAsync(Topic, 2, ("max.message.bytes", "2000000"), ("flush.messages", "1000"));

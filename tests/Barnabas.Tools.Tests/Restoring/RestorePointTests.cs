@@ -57,6 +57,25 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public async Task Late_records_come_back_with_the_time_of_their_arrival()
+    {
+        await using var site = await StartAsync(1);
+        await site.Kafka.CreateTopicAsync("late", 1, ("retention.ms", "3600000"));
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await producer.SendAsync(new ProducerRecord<string, string>("late", 0, 1234, "k", "v", null));
+        long expiresMs = site.Kafka.Broker.Logs.Get(new("late", 0))!.Arrivals.Single().TimeMs + 3_600_000;
+
+        await site.NextPointAsync();
+        await site.LoseDisksAsync();
+        await site.RestoreAllAsync("second");
+        await site.Kafka.StartAgainAsync();
+
+        Assert.Equal([(0, "k")], await site.ReadAsync(new TopicPartition("late", 0)));
+        var log = site.Kafka.Broker.Logs.Get(new("late", 0))!;
+        Assert.Equal([0, 1], [log.DeleteOldSegments(expiresMs), log.DeleteOldSegments(expiresMs + 1)]);
+    }
+
+    [Fact]
     public async Task A_deleted_topic_comes_back_with_its_committed_records_until_its_time_is_over()
     {
         await using var site = await StartAsync(1, ("log.segment.delete.delay.ms", "0"), ("barnabas.remote.storage.sweep.interval.ms", "400"));

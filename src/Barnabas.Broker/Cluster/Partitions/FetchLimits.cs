@@ -16,6 +16,9 @@ internal readonly record struct FetchLimits(int MaxBytes, int MinBytes, Isolatio
     /// <summary>Whether the consumer supports reading from a follower (KIP-392).</summary>
     internal bool MayReadFollowers { get; init; }
 
+    /// <summary>Whether the fetcher copies the records, and gets their <see cref="FetchPartitionResult.Arrival"/>.</summary>
+    internal bool WantsArrivals { get; init; }
+
     /// <inheritdoc cref="ReadBounds.MemoryOwner"/>
     internal string? MemoryOwner { get; init; }
 

@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
@@ -28,6 +29,9 @@ internal readonly record struct FetchPartitionResult(
 
     /// <summary>For the <see cref="Partitions.DeletedBelowField"/>. Null unless a follower's offset is refused.</summary>
     internal long? DeletedBelow { get; init; }
+
+    /// <summary>For the <see cref="ArrivalField"/>. Null unless the fetcher copies the records.</summary>
+    internal Arrival? Arrival { get; init; }
 
     /// <summary>Whether the records are for a follower, and count towards the replication throttle.</summary>
     internal bool IsThrottled { get; init; }

@@ -1,4 +1,5 @@
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage;
 using Barnabas.Storage.Context;
@@ -54,11 +55,11 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     public void OnLeading(PartitionRegistration elected) => NoteAligned(elected.Unclean, elected.LeaderEpoch);
 
     /// <summary>Appends the records from the leader of an epoch, and adopts its high watermark and log start offset.</summary>
-    public ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch, long highWatermark, long logStart)
+    public ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch, long highWatermark, long logStart, Arrival? arrival = null)
     {
         if (!batches.IsEmpty)
         {
-            var result = Log.AppendAsFollower(batches, leaderEpoch);
+            var result = Log.AppendAsFollower(batches, leaderEpoch, arrival);
             _hasRefusedRecords = result.ErrorCode == ErrorCode.KafkaStorageError;
             if (_hasRefusedRecords)
             {

@@ -179,8 +179,8 @@ internal sealed class Partition
     /// Appends the batches of one request, writing offsets and epochs into them in place, and ends the long polls that now have enough to read.
     /// The call waits for the write, but only the resulting task for a flush. Also takes a copy request, which the caller has authorized.
     /// </summary>
-    internal ValueTask<AppendResult> AppendAsync(Memory<byte> batches) => CopyEnvelope.Is(batches.Span)
-        ? AppendCopyAsync(batches)
+    internal ValueTask<AppendResult> AppendAsync(Memory<byte> batches, Arrival? copied = null) => CopyEnvelope.Is(batches.Span)
+        ? AppendCopyAsync(batches, copied)
         : ConcludeAsync(AppendUnflushed(batches, LeaderEpoch, AppendOrigin.Client), batches.Span);
 
     /// <summary>
@@ -424,14 +424,14 @@ internal sealed class Partition
     }
 
     /// <summary>The result has the log's end in place of the base offset, because the writer goes on from there.</summary>
-    private async ValueTask<AppendResult> AppendCopyAsync(Memory<byte> envelope)
+    private async ValueTask<AppendResult> AppendCopyAsync(Memory<byte> envelope, Arrival? arrival)
     {
         PartitionLog log;
         AppendResult result;
         do
         {
             log = Log;
-            result = log.AppendCopy(envelope, LeaderEpoch);
+            result = log.AppendCopy(envelope, LeaderEpoch, arrival);
         }
         while (IsReplaced(log, result));
 

@@ -162,6 +162,7 @@ internal static class PartitionReading
         {
             AbortedTransactions = aborted,
             Holes = isFollower || limits.ReplicaId == DebuggingConsumer ? partition.Log.Damage.HolesAfter(isFollower ? 0 : asked.FetchOffset) : null,
+            Arrival = limits.WantsArrivals && read.Records is not null ? partition.Log.ArrivalOf(asked.FetchOffset) : null,
             IsThrottled = isThrottled,
             IsAtEnd = isAtEnd,
             CannotGrow = read.IsInClosedSegment,

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Partitions;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage;
@@ -224,14 +225,16 @@ internal static class FollowerLog
         partition.Log.Damage.OnHolesOfLeader(holes);
         return holes?.Max(static hole => (long?)hole.End) > partition.Log.LogEndOffset
             ? AppendAcross(holes, partition, followed.LeaderEpoch, records, data)
-            : partition.AsFollower.Append(records, followed.LeaderEpoch, data.HighWatermark, data.LogStartOffset);
+            : AppendFetched(partition, followed.LeaderEpoch, records, data);
     }
+
+    private static ErrorCode AppendFetched(Partition partition, int leaderEpoch, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data) =>
+        partition.AsFollower.Append(records, leaderEpoch, data.HighWatermark, data.LogStartOffset, ArrivalField.Read(data.UnknownTaggedFields));
 
     /// <summary>A method of its own, so that other appends allocate no closure.</summary>
     private static ErrorCode AppendAcross(
         List<(long From, long End)> holes, Partition partition, int leaderEpoch, ReadOnlyMemory<byte> records, FetchResponse.PartitionData data) =>
-        partition.Log.Damage.AppendAcross(
-            holes, records.Span, () => partition.AsFollower.Append(records, leaderEpoch, data.HighWatermark, data.LogStartOffset));
+        partition.Log.Damage.AppendAcross(holes, records.Span, () => AppendFetched(partition, leaderEpoch, records, data));
 
     /// <summary>
     /// Messages of formats v0 and v1 have no epoch that would let the leader detect that the logs have diverged. Returns the first of them that is not known to

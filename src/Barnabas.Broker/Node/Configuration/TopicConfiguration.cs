@@ -83,6 +83,7 @@ internal sealed class TopicConfiguration
         IndexIntervalBytes = Get(TopicConfigs.IndexIntervalBytes),
         RetentionBytes = Get(TopicConfigs.RetentionBytes),
         RetentionMs = Get(TopicConfigs.RetentionMs),
+        KeepsLateRecords = _layers.Get(LogKeepLateRecords),
         FileDeleteDelayMs = Get(TopicConfigs.FileDeleteDelayMs),
 
         // Whoever has set Kafka's key to a large number wanted more flushes, not fewer.

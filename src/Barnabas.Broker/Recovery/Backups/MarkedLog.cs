@@ -1,4 +1,5 @@
 using Barnabas.Broker.Partitions;
+using Barnabas.Protocol.Copying;
 using Barnabas.Storage;
 using Barnabas.Storage.Tiering.Catalog;
 
@@ -9,6 +10,7 @@ internal sealed class MarkedLog(Partition replica, PartitionRole role)
 {
     private readonly long _start = replica.Log.LogStartOffset;
     private long _heldSince;
+    private Arrival[]? _arrivals;
 
     public LedLog Id { get; } = new(replica.TopicId, replica.Id.Partition, role.LeaderEpoch);
 
@@ -27,6 +29,7 @@ internal sealed class MarkedLog(Partition replica, PartitionRole role)
         _heldSince = heldSince;
         Log.Hold.Take();
         End = replica.HighWatermark;
+        _arrivals = Log.Arrivals.ToArray() is [_, ..] arrivals ? arrivals : null;
     }
 
     public LogCopy NewCopy(RoundSetup setup) => new(setup.Round, _start, _start, _start) { Round = setup.Round, AsOfMs = setup.TakenAtMs };
@@ -91,7 +94,7 @@ internal sealed class MarkedLog(Partition replica, PartitionRole role)
             }
         }
 
-        return copy with { Start = Math.Max(copy.Start, _start), Gap = copy.Gap?.End > copy.From ? copy.Gap : null };
+        return copy with { Start = Math.Max(copy.Start, _start), Gap = copy.Gap?.End > copy.From ? copy.Gap : null, Arrivals = _arrivals };
     }
 
     private LogCopy StartingAt(LogCopy copy, long offset, Guid? after) => offset > copy.End

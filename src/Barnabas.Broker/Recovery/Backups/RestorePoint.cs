@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Broker.Backups;
 
@@ -145,6 +146,12 @@ internal sealed record LogCopy(long Generation, long Start, long From, long End)
 
     /// <summary>Spans the offsets that no pack has, because they were damaged on the leader.</summary>
     public CopyGap? Gap { get; init; }
+
+    /// <summary>When late records arrived, by offset. Null if the log has none.</summary>
+    public IReadOnlyList<Arrival>? Arrivals { get; init; }
+
+    /// <summary>Returns the arrival that counts for the records just below an offset.</summary>
+    public Arrival? ArrivalBelow(long end) => Arrivals?.Select(static one => (Arrival?)one).LastOrDefault(one => one?.Offset < end);
 
     public bool Needs(PackRange range) => range.Generation == Generation && Math.Max(range.Start, From) < Math.Min(range.End, End);
 }

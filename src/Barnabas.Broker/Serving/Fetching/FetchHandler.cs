@@ -6,6 +6,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Memory;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 
@@ -95,6 +96,7 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
             ReplicaEpoch = version >= FirstVersionWithReplicaState ? request.ReplicaState.ReplicaEpoch : -1,
             MayReadFollowers = version >= FirstVersionWithRacks,
             Rack = request.RackId,
+            WantsArrivals = version >= ArrivalField.FirstFetchVersion && (isFollower || ArrivalField.IsRequested(request.UnknownTaggedFields)),
             MemoryOwner = context.Memory?.Owner,
             Rights = context.Authorizer is null || isFollower ? null : new(context, claimsToFollow),
         };
@@ -202,8 +204,8 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
             }
 
             var data = ToMessage(partition, _downConverter.Convert(result, partition, context.ApiVersion, context.Memory));
-            data.UnknownTaggedFields = HolesField.Of(result.Holes, context.ApiVersion)
-                ?? DeletedBelowField.Of(result.DeletedBelow, context.ApiVersion);
+            var fields = HolesField.Of(result.Holes, context.ApiVersion) ?? DeletedBelowField.Of(result.DeletedBelow, context.ApiVersion);
+            data.UnknownTaggedFields = ArrivalField.Append(fields, result.Arrival);
             topic.Partitions.Add(data);
         }
 

@@ -371,7 +371,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
         var batches = data.Records.IsNull ? Memory<byte>.Empty : MemoryMarshal.AsMemory(data.Records.Memory);
         if (CopyEnvelope.Is(batches.Span))
         {
-            return AppendCopyOrRefuse(pass, data.Index, partition, batches);
+            return AppendCopyOrRefuse(pass, data.Index, partition, batches, ArrivalField.Read(data.UnknownTaggedFields));
         }
 
         var refusal = ProducedRecords.Admit(version, ref batches, context.Memory);
@@ -430,7 +430,8 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
     private static bool IsCopy(ProduceRequest.PartitionProduceData data) => !data.Records.IsNull && CopyEnvelope.Is(data.Records.Memory.Span);
 
     /// <summary>A copy passes by the topic's rules for records, so it needs the right to change them.</summary>
-    private ProduceResponse.PartitionProduceResponse AppendCopyOrRefuse(in Pass pass, int index, Partition partition, Memory<byte> envelope)
+    private ProduceResponse.PartitionProduceResponse AppendCopyOrRefuse(
+        in Pass pass, int index, Partition partition, Memory<byte> envelope, Arrival? arrival)
     {
         if (!pass.Context.May(Right.AlterTopicConfigs, partition.Id.Topic))
         {
@@ -448,7 +449,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
         }
 
         var answer = new ProduceResponse.PartitionProduceResponse { Index = index };
-        pass.Produced.Add(answer, partition, WriteAsync(pass, partition, envelope, batch: null), Acknowledgement.Committed);
+        pass.Produced.Add(answer, partition, WriteAsync(pass, partition, envelope, batch: null, arrival), Acknowledgement.Committed);
         return answer;
     }
 
@@ -464,7 +465,8 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
             : $"The node's memory budget has no room for a new producer of {partition.Id} until idle ones are evicted or transactions end.";
     }
 
-    private ValueTask<AppendResult> WriteAsync(in Pass pass, Partition partition, Memory<byte> batches, RefusedSequences.Batch? batch)
+    private ValueTask<AppendResult> WriteAsync(
+        in Pass pass, Partition partition, Memory<byte> batches, RefusedSequences.Batch? batch, Arrival? copied = null)
     {
         var (context, request, _, turn, produced) = pass;
         bool mayWait = turn == Turn.OnDiskThread;
@@ -475,7 +477,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
         }
 
         if (mayWait && !partition.Log.Activity.WritesHang
-            && _stalled.LimitUnlessBusy(context, partition.AppendAsync(batches), batches.Length, timeoutMs, out var result))
+            && _stalled.LimitUnlessBusy(context, partition.AppendAsync(batches, copied), batches.Length, timeoutMs, out var result))
         {
             return result;
         }
@@ -487,7 +489,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
         }
 
         // The order needs only the write. Later requests can share the flush.
-        Task<Task<AppendResult>> writing = NoteRefusalAsync(context, batch, _stalled.WriteAsync(context, partition, batches, timeoutMs));
+        Task<Task<AppendResult>> writing = NoteRefusalAsync(context, batch, _stalled.WriteAsync(context, partition, batches, timeoutMs, copied));
         if (turn == Turn.AtOnce)
         {
             context.HoldNextUntil(writing);

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
 using Barnabas.Memory;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Disk.Watching;
@@ -71,7 +72,8 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
 
     /// <summary>Appends a request's batches for one partition. The caller has to hold back the next request of the connection.</summary>
     /// <returns>Completes with the write. The inner task also waits for a flush that is due.</returns>
-    public async Task<Task<AppendResult>> WriteAsync(RequestContext context, Partition partition, Memory<byte> batches, int timeoutMs)
+    public async Task<Task<AppendResult>> WriteAsync(
+        RequestContext context, Partition partition, Memory<byte> batches, int timeoutMs, Arrival? copied = null)
     {
         long began = time.GetTimestamp();
         bool isBusy = false;
@@ -133,7 +135,7 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
                 return null;
             }
 
-            isBusy = !LimitUnlessBusy(context, partition.AppendAsync(batches), batches.Length, timeoutMs, out var appended);
+            isBusy = !LimitUnlessBusy(context, partition.AppendAsync(batches, copied), batches.Length, timeoutMs, out var appended);
             return appended.AsTask();
         }
     }

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Backups;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage;
@@ -73,7 +74,7 @@ internal sealed class LogFilling(RestorePlan plan, IObjectStore store, Action<lo
                 Require(log.TruncateFullyAndStartAt(first), log);
             }
 
-            Append(log, batches);
+            Append(log, batches, copy.ArrivalBelow(range.End));
         }
 
         foreach (var (log, start, copy, leaderEpoch) in _targets.Values)
@@ -83,9 +84,9 @@ internal sealed class LogFilling(RestorePlan plan, IObjectStore store, Action<lo
         }
     }
 
-    private static void Append(PartitionLog log, ReadOnlyMemory<byte> batches)
+    private static void Append(PartitionLog log, ReadOnlyMemory<byte> batches, Arrival? arrival = null)
     {
-        AppendResult result = log.AppendAsFollower(batches);
+        AppendResult result = log.AppendAsFollower(batches, arrival);
         Require(result.ErrorCode, log, result.ErrorMessage);
         Require(result.SizeInBytes == batches.Length ? ErrorCode.None : ErrorCode.KafkaStorageError, log, "the disk is full");
         log.UpdateHighWatermark(log.LogEndOffset);

@@ -53,7 +53,9 @@ internal static class LogCopy
             }
 
             // The copy counts only when it takes over, and is flushed then.
-            AppendResult appended = error == ErrorCode.None ? to.AppendUnflushedAsFollower(batches) : AppendResult.Failed(error, "");
+            AppendResult appended = error == ErrorCode.None
+                ? to.AppendUnflushedAsFollower(batches, from.ArrivalOf(to.LogEndOffset))
+                : AppendResult.Failed(error, "");
             return (appended.ErrorCode, appended.SizeInBytes);
         }
     }

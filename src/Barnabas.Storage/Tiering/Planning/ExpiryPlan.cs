@@ -141,7 +141,8 @@ internal static class ExpiryPlan
             {
                 var segment = log.Local[local];
                 long bytes = segment.BaseOffset == offset ? segment.Size : 0;
-                piece = new Piece(segment.NextOffset, bytes, segment.LargestTimestamp, MayExpire: local < log.Local.Count - 1);
+                long timestamp = Math.Max(segment.LargestTimestamp, segment.ArrivedMs);
+                piece = new Piece(segment.NextOffset, bytes, timestamp, MayExpire: local < log.Local.Count - 1);
             }
             else
             {

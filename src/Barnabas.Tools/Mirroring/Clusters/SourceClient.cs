@@ -10,6 +10,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Network.Brokers;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -181,6 +182,7 @@ internal class SourceClient(string role, AdminOptions options, CancellationToken
             MinBytes = 1,
             MaxBytes = call.MaxBytes,
             IsolationLevel = (sbyte)(call.IsUncommitted ? IsolationLevel.ReadUncommitted : IsolationLevel.ReadCommitted),
+            UnknownTaggedFields = version >= ArrivalField.FirstFetchVersion ? ArrivalField.Request() : null,
         };
 
         // The broker fills the response in the order of the request, so grouping by topic would let one partition starve others.

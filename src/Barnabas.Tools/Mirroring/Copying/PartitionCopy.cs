@@ -254,7 +254,7 @@ internal sealed class PartitionCopy(TopicPartition partition, TopicPlan plan, Mi
                 return null;
             }
 
-            var batches = new CopyBatches(_end, _position);
+            var batches = new CopyBatches(_end, _position) { Arrival = ArrivalField.Read(data.UnknownTaggedFields) };
             string? damage = batches.AddFetched(data.Records.Memory, data.AbortedTransactions);
             if (_end == 0)
             {

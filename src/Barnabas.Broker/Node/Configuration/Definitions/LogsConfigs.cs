@@ -66,6 +66,10 @@ internal static class LogsConfigs
         Theme.Long("log.retention.check.interval.ms", Medium).Default(300_000).AtLeast(1).ActedOn()
             .Doc("Interval between checks for segments to delete.");
 
+    public static readonly ConfigKey<bool> LogKeepLateRecords =
+        Theme.Boolean("barnabas.log.keep.late.records", Low, ClusterWide).Default(true).Internal().ActedOn()
+            .Doc("Count a record's age from its append if its timestamp is earlier. With false, only timestamps count.");
+
     public static readonly ConfigKey<bool> LogCleanupPaused =
         Theme.Boolean("barnabas.log.cleanup.paused", Low, ClusterWide).Default(false).Internal().ActedOn()
             .Doc("Neither retention nor compaction removes records of any topic. A recovery of the quorum sets this.");
