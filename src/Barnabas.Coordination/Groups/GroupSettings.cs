@@ -36,7 +36,7 @@ internal sealed record GroupSettings
     /// <summary><c>offset.metadata.max.bytes</c></summary>
     public int OffsetMetadataMaxBytes { get; init; } = 4096;
 
-    /// <summary><c>offsets.retention.minutes</c> in milliseconds.</summary>
+    /// <summary><c>offsets.retention.minutes</c> in milliseconds: the least time for which an offset is kept.</summary>
     public long OffsetsRetentionMs { get; init; } = 10_080L * 60_000;
 
     /// <summary><c>offsets.retention.check.interval.ms</c></summary>

@@ -22,7 +22,7 @@ internal sealed class GroupShard : ICoordinatorShard
         Classic = new(Groups, configuration, random, events);
         Consumers = new(Groups, configuration, random, events, Classic);
         Offsets = new(Groups, configuration, static id => new ClassicGroup(id), events.Logger);
-        TransactionalOffsets = new(Groups, Offsets.Deleted, configuration);
+        TransactionalOffsets = new(Groups, Offsets.Deleted, Offsets.Added, configuration);
         Shares = new(Groups, shareHost, events);
         Administration = new(Groups, Offsets, Classic, events.Logger) { Shares = Shares.Offsets };
         Streams = new(Groups, configuration, events, Classic);

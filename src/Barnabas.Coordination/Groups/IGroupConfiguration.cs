@@ -9,5 +9,8 @@ internal interface IGroupConfiguration
 
     ConsumerGroupSettings Consumer(string groupId);
 
+    /// <summary>How long a group that has stopped reading a topic keeps its offsets there.</summary>
+    long OffsetsRetentionMs(string topic) => Broker.OffsetsRetentionMs;
+
     internal StreamsGroupSettings Streams(string groupId) => StreamsGroupSettings.Default;
 }

@@ -6,6 +6,7 @@ using Barnabas.Broker.Publishing;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Streams;
 using Barnabas.Metadata.Images;
+using Barnabas.Storage.Configuration;
 
 namespace Barnabas.Broker.Groups;
 
@@ -15,6 +16,8 @@ namespace Barnabas.Broker.Groups;
 /// </summary>
 internal sealed class BrokerGroupConfiguration : IGroupConfiguration, IMetadataPublisher
 {
+    private const long MaxOffsetsRetentionMs = 365 * TimeSpan.MillisecondsPerDay;
+
     private readonly CurrentConfiguration _current;
     private volatile Values _values;
     private volatile ConfigurationsImage? _configurations;
@@ -29,18 +32,36 @@ internal sealed class BrokerGroupConfiguration : IGroupConfiguration, IMetadataP
 
     public ConsumerGroupSettings Consumer(string groupId) => _values.ByGroup.GetValueOrDefault(groupId, _values.Default);
 
+    /// <summary>
+    /// Unless the operator has chosen a time, an offset outlasts the records that its topic had when the group stopped. A record
+    /// waits up to <c>segment.ms</c> for the last record of its segment, and then for <c>retention.ms</c>.
+    /// </summary>
+    public long OffsetsRetentionMs(string topic)
+    {
+        var broker = _current.Value;
+        if (broker.IsSet(GroupCoordinatorConfigs.OffsetsRetentionMinutes) || _configurations is not { } configurations)
+        {
+            return Broker.OffsetsRetentionMs;
+        }
+
+        LogConfig log = broker.ForTopic(configurations.OfTopic(topic)).Log;
+        return log is { Expires: true, RetentionMs: >= 0 }
+            ? (long)Math.Clamp((double)log.RetentionMs + log.EffectiveSegmentMs, Broker.OffsetsRetentionMs, MaxOffsetsRetentionMs)
+            : MaxOffsetsRetentionMs;
+    }
+
     /// <summary>Read for each heartbeat, so that brokers without Streams groups spend nothing on their settings.</summary>
     StreamsGroupSettings IGroupConfiguration.Streams(string groupId) => StreamsGroupConfiguration.Of(
         _configurations?.Resources.GetValueOrDefault(new(ConfigResourceType.Group, groupId)), _current.Value);
 
     public void OnMetadataChange(MetadataChange change)
     {
+        _configurations = change.Image.Configurations;
         if (change.Delta.Configurations?.ChangedResources.Any(static resource => resource.Type is ConfigResourceType.Broker or ConfigResourceType.Group) != true)
         {
             return;
         }
 
-        _configurations = change.Image.Configurations;
         var broker = _current.Value;
         var defaults = Defaults(broker);
         _values = new(

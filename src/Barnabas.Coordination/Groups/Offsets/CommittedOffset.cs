@@ -24,6 +24,9 @@ internal readonly record struct CommittedOffset
     /// <summary>The id of the topic, which distinguishes it from earlier topics of the same name. Empty in records that are older than topic ids.</summary>
     public Guid TopicId { get; init; }
 
+    /// <summary>The partitions from this number on were added while the group had offsets in the topic. 0 if the record does not say.</summary>
+    public int KnownPartitions { get; init; }
+
     /// <summary>The offset of this record in the coordinator's partition.</summary>
     public required long RecordOffset { get; init; }
 
@@ -35,6 +38,7 @@ internal readonly record struct CommittedOffset
         CommitTimestampMs = value.CommitTimestamp,
         ExpireTimestampMs = value.ExpireTimestamp,
         TopicId = value.TopicId,
+        KnownPartitions = OffsetRecords.KnownPartitionsOf(value),
         RecordOffset = recordOffset,
     };
 

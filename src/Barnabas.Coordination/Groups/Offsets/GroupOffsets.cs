@@ -37,7 +37,8 @@ internal sealed class GroupOffsets
         _configuration = configuration;
         _newSimpleGroup = newSimpleGroup;
         _deleted = new(_committed, _pending);
-        _sweep = new(groups, _committed, _pending, _deleted, configuration, logger);
+        Added = new AddedPartitions(_committed, _pending, _deleted, logger);
+        _sweep = new(groups, _committed, _pending, _deleted, Added, configuration, logger);
     }
 
     /// <summary>The number of offsets, not counting those of open transactions.</summary>
@@ -48,6 +49,8 @@ internal sealed class GroupOffsets
     internal PendingOffsets Pending => _pending;
 
     internal DeletedTopics Deleted => _deleted;
+
+    internal AddedPartitions Added { get; }
 
     /// <summary>
     /// <c>OffsetCommit</c>. Topics are given by name and must exist; an empty topic id is filled in from the catalog. An error of the group or the
@@ -140,12 +143,30 @@ internal sealed class GroupOffsets
     /// <summary>Returns the offset that a fetch would return for the topic of this id.</summary>
     internal long? OffsetOf(OffsetKey key, Guid topicId) => TryGet(key, out var stored) && IsCurrent(key.Topic, topicId, stored) ? stored.Offset : null;
 
-    public void OnLoaded(Decision decision) => _sweep.OnLoaded(decision);
+    public void OnLoaded(Decision decision)
+    {
+        _sweep.OnLoaded(decision);
+        Added.Review(decision);
+    }
 
     /// <summary>Handles <see cref="GroupTimer.Expiry"/>.</summary>
-    public void OnTimer(TimerKey timer, Decision decision) => _sweep.OnTimer(timer, decision);
+    public void OnTimer(TimerKey timer, Decision decision)
+    {
+        if (timer == AddedPartitions.Timer)
+        {
+            Added.OnTimer(decision);
+        }
+        else
+        {
+            _sweep.OnTimer(timer, decision);
+        }
+    }
 
-    public void OnCatalog(CatalogChange change, Decision decision) => _sweep.OnCatalog(change, decision);
+    public void OnCatalog(CatalogChange change, Decision decision)
+    {
+        _sweep.OnCatalog(change, decision);
+        Added.OnCatalog(change, decision);
+    }
 
     public void Replay(OffsetCommitKey key, OffsetCommitValue? value, long offset, long producerId)
     {
@@ -252,6 +273,7 @@ internal sealed class GroupOffsets
         var response = new OffsetCommitResponse.OffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
         response.Partitions.Capacity = topic.Partitions.Count;
         var topicId = TopicId(topic, decision.Topics);
+        int knownPartitions = Added.KnownPartitions(request.GroupId, topic.Name, topicId, decision.Topics);
         foreach (var partition in topic.Partitions)
         {
             var error = refusal == ErrorCode.None && IsTooLarge(partition.CommittedMetadata) ? ErrorCode.OffsetMetadataTooLarge : refusal;
@@ -269,6 +291,7 @@ internal sealed class GroupOffsets
                 CommitTimestampMs = partition.CommitTimestamp == -1 ? decision.NowMs : partition.CommitTimestamp,
                 ExpireTimestampMs = ExpireTimestamp(request.RetentionTimeMs, decision.NowMs),
                 TopicId = topicId,
+                KnownPartitions = knownPartitions,
                 RecordOffset = -1,
             }));
         }
@@ -285,7 +308,18 @@ internal sealed class GroupOffsets
             response.Partitions.Add(
                 requireStable && _pending.Contains(key) ? Unstable(partition)
                 : _committed.TryGet(key, out var offset) && IsCurrent(topic.Name, topicId, offset) ? Found(partition, offset)
-                : Missing(partition));
+                : WithoutOffset(key, topicId));
+        }
+
+        return response;
+    }
+
+    private OffsetFetchResponse.OffsetFetchResponsePartitions WithoutOffset(OffsetKey key, Guid topicId)
+    {
+        var response = Missing(key.Partition);
+        if (_groups.Find(key.Group) is { } group && Added.StartsAtBeginning(group, key.Topic, topicId, key.Partition))
+        {
+            response.CommittedOffset = 0;
         }
 
         return response;

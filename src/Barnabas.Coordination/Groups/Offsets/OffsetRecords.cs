@@ -1,5 +1,7 @@
+using System.Buffers.Binary;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.GroupRecords;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Groups.Offsets;
 
@@ -23,11 +25,25 @@ internal static class OffsetRecords
             ExpireTimestamp = offset.ExpireTimestampMs,
             LeaderEpoch = expires ? -1 : offset.LeaderEpoch,
             TopicId = expires ? Guid.Empty : offset.TopicId,
+            UnknownTaggedFields = expires || offset.KnownPartitions == 0 ? null : [KnownPartitionsField(offset.KnownPartitions)],
         };
         return new(OffsetCommitKey.RecordType, Key(key), value, expires ? ExpiringVersion : Version);
     }
 
     public static CoordinatorRecord Tombstone(in OffsetKey key) => new(OffsetCommitKey.RecordType, Key(key), null, 0);
+
+    /// <inheritdoc cref="CommittedOffset.KnownPartitions"/>
+    public static int KnownPartitionsOf(OffsetCommitValue value) =>
+        value.UnknownTaggedFields?.Find(static field => field.Tag == ExtensionTags.KnownPartitions) is { Data.Length: >= sizeof(int) } found
+            ? Math.Max(0, BinaryPrimitives.ReadInt32BigEndian(found.Data.Span))
+            : 0;
+
+    private static RawTaggedField KnownPartitionsField(int count)
+    {
+        byte[] data = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32BigEndian(data, count);
+        return new RawTaggedField(ExtensionTags.KnownPartitions, data);
+    }
 
     private static OffsetCommitKey Key(in OffsetKey key) => new() { Group = key.Group, Topic = key.Topic, Partition = key.Partition };
 }

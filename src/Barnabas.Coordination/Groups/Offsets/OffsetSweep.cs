@@ -12,7 +12,13 @@ namespace Barnabas.Coordination.Groups.Offsets;
 /// recorded.
 /// </summary>
 internal sealed partial class OffsetSweep(
-    GroupTable groups, OffsetTable committed, PendingOffsets pending, DeletedTopics deleted, IGroupConfiguration configuration, ILogger logger)
+    GroupTable groups,
+    OffsetTable committed,
+    PendingOffsets pending,
+    DeletedTopics deleted,
+    AddedPartitions added,
+    IGroupConfiguration configuration,
+    ILogger logger)
 {
     private const int RetryMs = 1000;
 
@@ -136,6 +142,7 @@ internal sealed partial class OffsetSweep(
         {
             LookForDeletedTopics(decision);
             _backfill.Begin(decision);
+            added.Review(decision);
             foreach (var group in groups.All)
             {
                 _groups.Enqueue(group.Id);
@@ -171,10 +178,11 @@ internal sealed partial class OffsetSweep(
         bool isEmpty = true;
         foreach (var (topic, partitions) in committed.Of(group.Id))
         {
+            long? retentionMs = null;
             for (int i = partitions.Count - 1; i >= 0; i--)
             {
                 OffsetKey key = new(group.Id, topic, partitions.Partitions[i]);
-                if (!IsExpired(group, topic, partitions.Offsets[i], batch.Decision.NowMs) || pending.Contains(key))
+                if (!IsExpired(group, topic, partitions.Offsets[i], batch.Decision.NowMs, ref retentionMs) || pending.Contains(key))
                 {
                     isEmpty = false;
                 }
@@ -188,7 +196,8 @@ internal sealed partial class OffsetSweep(
         return !isEmpty || !group.IsDisposable || pending.ContainsGroup(group.Id) || batch.TryAppendEnd(group);
     }
 
-    private bool IsExpired(Group group, string topic, in CommittedOffset offset, long nowMs)
+    /// <summary>Reads the topic's settings only for an offset that has passed the least retention, and only once.</summary>
+    private bool IsExpired(Group group, string topic, in CommittedOffset offset, long nowMs, ref long? retentionMs)
     {
         if (group.RetentionBase(topic, offset.CommitTimestampMs, nowMs) is not { } baseMs)
         {
@@ -197,7 +206,8 @@ internal sealed partial class OffsetSweep(
 
         return offset.ExpireTimestampMs != CommittedOffset.NeverExpires
             ? nowMs >= offset.ExpireTimestampMs
-            : nowMs - baseMs >= configuration.Broker.OffsetsRetentionMs;
+            : nowMs - baseMs >= configuration.Broker.OffsetsRetentionMs
+                && nowMs - baseMs >= (retentionMs ??= configuration.OffsetsRetentionMs(topic));
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Removing offsets and groups that have expired: {Records} records.")]

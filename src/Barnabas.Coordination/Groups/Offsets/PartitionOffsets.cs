@@ -14,8 +14,8 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
     private int[] _partitions = new int[1];
     private Entry[] _offsets = new Entry[1];
 
-    /// <summary>There are several only if the topic was created again, or if some offsets are older than topic ids.</summary>
-    private Guid[] _topicIds = [];
+    /// <summary>There are several only if the topic has grown or was created again, or if some offsets are older than topic ids.</summary>
+    private (Guid Id, int KnownPartitions)[] _topics = [];
 
     public int Count { get; private set; }
 
@@ -34,6 +34,18 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
         int at = Partitions.BinarySearch(partition);
         offset = at >= 0 ? this[at] : default;
         return at >= 0;
+    }
+
+    /// <summary>Returns the highest <see cref="CommittedOffset.KnownPartitions"/> that an offset of the topic with this id has had.</summary>
+    public int KnownPartitions(Guid topicId)
+    {
+        int known = 0;
+        foreach (var topic in _topics)
+        {
+            known = topic.Id == topicId ? Math.Max(known, topic.KnownPartitions) : known;
+        }
+
+        return known;
     }
 
     /// <returns>Whether the partition is new.</returns>
@@ -83,11 +95,11 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
 
     private Entry Pack(in CommittedOffset offset)
     {
-        int topic = Array.IndexOf(_topicIds, offset.TopicId);
+        int topic = Array.IndexOf(_topics, (offset.TopicId, offset.KnownPartitions));
         if (topic < 0)
         {
-            topic = _topicIds.Length;
-            _topicIds = [.. _topicIds, offset.TopicId];
+            topic = _topics.Length;
+            _topics = [.. _topics, (offset.TopicId, offset.KnownPartitions)];
         }
 
         return new Entry(
@@ -102,7 +114,8 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
         RecordOffset = entry.RecordOffset,
         Metadata = entry.Metadata,
         LeaderEpoch = entry.LeaderEpoch,
-        TopicId = _topicIds[entry.Topic],
+        TopicId = _topics[entry.Topic].Id,
+        KnownPartitions = _topics[entry.Topic].KnownPartitions,
     };
 
     private readonly record struct Entry(

@@ -12,7 +12,7 @@ namespace Barnabas.Coordination.Groups.Offsets;
 internal sealed partial class TopicIdBackfill(OffsetTable committed, PendingOffsets pending, DeletedTopics deleted, ILogger logger)
 {
     /// <summary>An upper bound for an offset record's bytes apart from its strings.</summary>
-    private const int RecordOverheadBytes = 80;
+    private const int RecordOverheadBytes = 88;
 
     private readonly Queue<string> _groups = new();
 

@@ -8,7 +8,7 @@ namespace Barnabas.Coordination.Groups.Offsets;
 /// Stores offsets as part of a producer's transaction (<c>TxnOffsetCommit</c>), and ends such transactions. The offsets count when the transaction has committed. Owned by
 /// the shard's loop.
 /// </summary>
-internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics deleted, IGroupConfiguration configuration)
+internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics deleted, AddedPartitions added, IGroupConfiguration configuration)
 {
     /// <summary>Older clients know only ILLEGAL_GENERATION for a missing group or a stale epoch (KIP-1319).</summary>
     private const short FirstVersionWithExactErrors = 6;
@@ -25,6 +25,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics dele
         foreach (var topic in request.Topics)
         {
             var topicId = topicIdOf(topic.Name);
+            int knownPartitions = added.KnownPartitions(request.GroupId, topic.Name, topicId, decision.Topics);
             var answers = new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic { Name = topic.Name };
             foreach (var partition in topic.Partitions)
             {
@@ -43,6 +44,7 @@ internal sealed class TransactionalOffsets(GroupTable groups, DeletedTopics dele
                         CommitTimestampMs = decision.NowMs,
                         ExpireTimestampMs = CommittedOffset.NeverExpires,
                         TopicId = topicId,
+                        KnownPartitions = knownPartitions,
                         RecordOffset = -1,
                     }));
                 }

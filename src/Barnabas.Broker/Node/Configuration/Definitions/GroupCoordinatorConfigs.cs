@@ -124,7 +124,7 @@ internal static class GroupCoordinatorConfigs
 
     public static readonly ConfigKey<int> OffsetsRetentionMinutes =
         Theme.Int("offsets.retention.minutes", High).Default(10_080).AtLeast(1).ActedOn()
-            .Doc("How long the offsets of an empty group are kept.");
+            .Doc("How long the offsets of an empty group are kept. Unless this is set, they stay as long as their topic keeps records, up to a year.");
 
     public static readonly ConfigKey<long> OffsetsRetentionCheckIntervalMs =
         Theme.Long("offsets.retention.check.interval.ms", High).Default(600_000).AtLeast(1).ActedOn()
