@@ -1,5 +1,5 @@
 # An image that takes the place of Apache Kafka's: the same variables, directories and scripts (docs/operate/containers.md).
-#   docker build -t barnabas . && docker run -p 9092:9092 barnabas
+#   docker build -t barnabas . && docker run -p 127.0.0.1:9092:9092 barnabas
 
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
 # ASP.NET Core is needed only for barnabas.http.listener; without that key, dotnet/runtime will do.
@@ -41,6 +41,7 @@ RUN mkdir -p usr/bin opt/bitnami/kafka/bin opt/bitnami/scripts/kafka \
 FROM $RUNTIME_IMAGE
 COPY --from=directories /image/ /
 ENV BARNABAS_EFFECTIVE_SETTINGS=/opt/kafka/config/server.properties
+ENV BARNABAS_IN_CONTAINER=true
 USER $APP_UID
 WORKDIR /opt/kafka
 EXPOSE 9092

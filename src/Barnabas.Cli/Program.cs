@@ -15,6 +15,12 @@ if (Environment.GetEnvironmentVariable(InlineCompletions) is null && (OperatingS
     Environment.SetEnvironmentVariable(InlineCompletions, "1");
 }
 
+// Logs, exports and scratch files may hold records too, so one rule covers everything that the executable writes.
+if (!OperatingSystem.IsWindows())
+{
+    Posix.CreateFilesWithoutOthers();
+}
+
 ProcessOne.ExitOnUnhandledException();
 if (!RuntimeFeature.IsDynamicCodeSupported && !OperatingSystem.IsWindows())
 {

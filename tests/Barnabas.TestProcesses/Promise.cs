@@ -7,7 +7,14 @@ namespace Barnabas.Tests.Processes;
 public static class Promise
 {
     /// <summary>The deliberate breaks of an example, or of what it prints. Empty the list at each release.</summary>
-    private static readonly UpgradeStep[] Steps = [];
+    private static readonly UpgradeStep[] Steps =
+    [
+        new(
+            "tests/packages/OtherClients/Program.cs",
+            "OAuthBearerLoginModule required;",
+            "OAuthBearerLoginModule required unsecuredValidatorPrincipalClaimName=sub;",
+            "unsecuredValidatorPrincipalClaimName"),
+    ];
 
     /// <summary>Lists the README, the packages' READMEs, and the manual without its design pages and decisions.</summary>
     public static async Task<string[]> PagesAsync() =>

@@ -41,7 +41,8 @@ external:
   sourceRanges: []        # who may reach the load balancers, such as 203.0.113.0/24
   allowPlaintext: false   # true: allowed even without both tls and auth
 networkPolicy: true       # opens the internal ports only to this release's pods
-allowFrom: []             # the policy's peers for the clients' port and the console, Prometheus among them; default: everybody
+allowFrom: []             # the policy's peers for the clients' port and the console, Prometheus among them;
+                          # default: everybody with auth, and otherwise the pods of this namespace
 serviceAnnotations: {}
 metrics:
   podMonitor: false       # for the Prometheus Operator

@@ -77,6 +77,11 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
                 options.Threads.Pool("disk sync", () => current.Value.BackgroundThreads)),
         };
         prepared ??= await new LogDirectoryPreparation(options, storage, new Random(random.Next()), logger).PrepareAsync(cancellation).ConfigureAwait(false);
+        if (options.Disk is FileDisk)
+        {
+            ExistingData.MakePrivate(configuration, logger);
+        }
+
         var node = new NodeContext(options, current, prepared.Identity, history, random) { DiskThreads = diskThreads, Memory = memory };
         return new(node, tls, links, disk, storage, prepared);
     }
@@ -106,10 +111,14 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
             throw new BrokerStartException("This node is part of a cluster, so controller.listener.names must name the listener by which the controllers are reached.");
         }
 
+        if (OpenControllerPorts.WhyRefused(configuration) is { } refusal)
+        {
+            throw new BrokerStartException(refusal);
+        }
+
         _ = AuthorizerSettings.Of(configuration);
         ConfigurationLog.WarnOfKeysWithoutEffect(logger, configuration);
         ConfigurationLog.WarnOfGroupConflicts(logger, configuration);
-        ConfigurationLog.WarnOfOpenControllerPort(logger, configuration);
         ConfigurationLog.WarnOfPausedCleanup(logger, configuration);
         if (OpenFileLimit.OfProcess < FewOpenFiles)
         {

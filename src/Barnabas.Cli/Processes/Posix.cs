@@ -42,6 +42,15 @@ internal static partial class Posix
         }
     }
 
+    /// <summary>Adds the rights of others to the umask, so that they can use no file that this process or its children create.</summary>
+    public static void CreateFilesWithoutOthers()
+    {
+        const uint Others = 0b000_000_111, AllButOwner = 0b000_111_111, All = 0b111_111_111;
+
+        // Only a change returns the present mask.
+        _ = SetUmask((SetUmask(AllButOwner) & All) | Others);
+    }
+
     /// <summary>Whether this process may read and write a file or a directory. True on systems other than Linux.</summary>
     public static bool MayWrite(string path) => !OperatingSystem.IsLinux() || Access(path, ReadAndWrite) == 0;
 
@@ -84,6 +93,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "setrlimit")]
     private static partial int SetLimit(int resource, in Limit limit);
+
+    [LibraryImport("libc", EntryPoint = "umask")]
+    private static partial uint SetUmask(uint mask);
 
     [LibraryImport("libc", EntryPoint = "setsid")]
     private static partial int SetSid();

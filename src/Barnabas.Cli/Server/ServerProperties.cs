@@ -13,6 +13,9 @@ internal static class ServerProperties
     /// <summary>Where the user of a container mounts a configuration file, as in Apache Kafka's image.</summary>
     private const string MountedFile = "/mnt/shared/config/server.properties";
 
+    /// <summary>A published port does not lead to the container's localhost.</summary>
+    private const string OnAllInterfaces = "PLAINTEXT://:9092";
+
     /// <param name="file">The configuration file; null if none was named.</param>
     /// <param name="overrides"><c>key=value</c>.</param>
     /// <param name="environment">The container's environment variables; null outside a container.</param>
@@ -69,6 +72,10 @@ internal static class ServerProperties
         {
             AddContainerDefaults(properties, environment);
         }
+        else
+        {
+            properties.TryAdd("listeners", OnAllInterfaces);
+        }
 
         // A broker connects to the controller listeners, although it does not open them.
         var draft = BrokerConfiguration.Unchecked(properties);
@@ -90,7 +97,7 @@ internal static class ServerProperties
     private static void AddContainerDefaults(Dictionary<string, string> properties, Dictionary<string, string> environment)
     {
         SingleNodeDefaults.AddTo(properties);
-        if (!properties.TryAdd("listeners", "PLAINTEXT://:9092"))
+        if (!properties.TryAdd("listeners", OnAllInterfaces))
         {
             return;
         }

@@ -81,13 +81,8 @@ internal static class SingleNodeDefaults
 
     /// <summary>The default data directory of a user, independent of the working directory: <c>~/.local/share/barnabas</c> on Linux.</summary>
     /// <exception cref="ConfigurationException">The user has no home directory.</exception>
-    public static string UserDataDirectory()
-    {
-        string data = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
-        return data.Length > 0
-            ? Path.Combine(data, "barnabas")
-            : throw new ConfigurationException($"This user has no home directory for the data: name another one with --override {DataDirectory}=DIRECTORY.");
-    }
+    public static string UserDataDirectory() => DefaultDirectories.OfThisUser.InUser(SafeDefaults.DirectoryName)
+        ?? throw new ConfigurationException($"This user has no home directory for the data: name another one with --override {DataDirectory}=DIRECTORY.");
 
     /// <summary>Early releases ignored <c>zookeeper.connect</c> here. A node that they formatted stays in KRaft mode, and warns about the key.</summary>
     private static bool HasKRaftData(BrokerConfiguration draft) => !draft.ZooKeeper.IsMigrating && draft.LogDirs.Any(IsFormattedForKRaft);

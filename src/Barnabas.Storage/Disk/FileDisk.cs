@@ -33,7 +33,7 @@ internal sealed class FileDisk : IDisk, ISuffixSearch
 
     public bool DirectoryExists(string path) => Directory.Exists(path);
 
-    public void CreateDirectory(string path) => Translated(path, static p => Directory.CreateDirectory(p));
+    public void CreateDirectory(string path) => Translated(path, PrivateFiles.CreateDirectory);
 
     public void MoveDirectory(string from, string to) =>
         Translated(from, source => DirectoryRetry.MoveDirectory(source, () => Directory.Move(source, to)));
@@ -71,8 +71,11 @@ internal sealed class FileDisk : IDisk, ISuffixSearch
     }
 
     // Share everything, or else .NET takes advisory locks. The directory's .lock file is the only lock, as in Kafka.
-    private static DiskFile OpenShared(string path, bool create) =>
-        new(File.OpenHandle(path, create ? FileMode.OpenOrCreate : FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete), path);
+    private static DiskFile OpenShared(string path, bool create)
+    {
+        const FileShare Share = FileShare.ReadWrite | FileShare.Delete;
+        return new(create ? PrivateFiles.OpenOrCreateHandle(path, Share) : File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, Share), path);
+    }
 
     private static DiskFile OpenWhenFree(InUseRetry retry, string path, bool create) => retry.Open(path, () => OpenShared(path, create));
 

@@ -33,8 +33,7 @@ internal sealed partial class FileLock : IDisposable
     private bool _hasLockOfOpenFile;
 
     // On Unix, FileShare.None takes an flock. Only on Linux do record locks ignore that.
-    private FileLock(string path) =>
-        _file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+    private FileLock(string path) => _file = PrivateFiles.OpenOrCreate(path, FileShare.None);
 
     /// <summary>Creates the file if necessary. Returns null only if another holder has the lock.</summary>
     /// <exception cref="IOException">The file cannot be opened or locked, for example on a read-only disk.</exception>

@@ -1,4 +1,5 @@
 using Barnabas.Network.Security;
+using Barnabas.Storage.Directories;
 using Barnabas.ZooKeeper.Ensemble;
 using Barnabas.ZooKeeper.Serving;
 
@@ -12,6 +13,9 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
     /// <summary>A request has to fit into a batch of the log.</summary>
     private const int MaxRequest = 6 << 20;
 
+    /// <summary>Set by the image, because a published port does not lead to a container's localhost.</summary>
+    private const string ContainerVariable = "BARNABAS_IN_CONTAINER";
+
     /// <summary>Prefixes of common keys that are not needed here, and are ignored without a warning.</summary>
     private static readonly string[] UnneededPrefixes = ["initLimit", "autopurge.", "serverCnxnFactory", "standaloneEnabled", "extendedTypesEnabled", "peerType"];
 
@@ -20,11 +24,13 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
 
     /// <summary>Reads a file, and the system properties in <c>KAFKA_OPTS</c> and in the variables of Apache ZooKeeper's own scripts.</summary>
     /// <exception cref="FormatException">The message names the key and the remedy.</exception>
-    public static ZooKeeperConfiguration Read(string path, Func<string, string?> environment)
+    public static ZooKeeperConfiguration Read(string path, Func<string, string?> environment, DefaultDirectories? directories = null)
     {
         try
         {
-            return From(new(SettingsFile.Read(path), JavaOptions.Parse($"{environment("SERVER_JVMFLAGS")} {environment("JVMFLAGS")} {environment("KAFKA_OPTS")}")));
+            var properties = JavaOptions.Parse($"{environment("SERVER_JVMFLAGS")} {environment("JVMFLAGS")} {environment("KAFKA_OPTS")}");
+            bool isContainer = environment(ContainerVariable) == "true";
+            return From(new ServerKeys(SettingsFile.Read(path), properties), directories ?? DefaultDirectories.OfThisUser, isContainer);
         }
         catch (SettingException e)
         {
@@ -32,17 +38,24 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
         }
     }
 
-    private static ZooKeeperConfiguration From(ServerKeys keys)
+    private static ZooKeeperConfiguration From(ServerKeys keys, DefaultDirectories directories, bool isContainer)
     {
         if (keys["dynamicConfigFile"] is { } members)
         {
             keys.Add(SettingsFile.Read(members));
         }
 
-        string directory = keys["dataDir"] ?? throw new SettingException("dataDir is not set: name the directory for ZooKeeper's data.");
+        // A key such as a misspelt dataDir shows that the data is not in the default directory.
+        bool namesDirectory = keys.Unasked.Any(static key => key.StartsWith("data", StringComparison.OrdinalIgnoreCase));
+        string directory = keys["dataDir"]
+            ?? (namesDirectory ? null : directories.UsedInTemporary("zookeeper") ?? directories.InUser("barnabas-zookeeper"))
+            ?? throw new SettingException("dataDir is not set: name the directory for ZooKeeper's data.");
         int tick = keys.Number("tickTime", 1, 200_000) ?? 3000;
         EnsembleOptions ensemble = EnsembleKeys.Read(keys, directory, tick);
-        var options = new ZooKeeperServerOptions(directory) { LogDirectory = keys["dataLogDir"] ?? directory, Ensemble = ensemble, Serving = Serving(keys, tick, ensemble.Self) };
+
+        // Whoever reaches the port can change the cluster, so a server that names no address serves only its own machine.
+        ServingOptions serving = Serving(keys, tick, ensemble.Self, defaultHost: ensemble.Members.Count > 0 || isContainer ? "" : "localhost");
+        var options = new ZooKeeperServerOptions(directory) { LogDirectory = keys["dataLogDir"] ?? directory, Ensemble = ensemble, Serving = serving };
         options = options with
         {
             SnapshotRecords = keys.Number("snapCount", 2) ?? options.SnapshotRecords,
@@ -68,11 +81,11 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
     private static bool IsUnneeded(string key) => UnneededPrefixes.Any(start => key.StartsWith(start, StringComparison.Ordinal))
         || key.EndsWith("Store.type", StringComparison.Ordinal) || key == "ssl.quorum.hostnameVerification";
 
-    private static ServingOptions Serving(ServerKeys keys, int tick, Member? self)
+    private static ServingOptions Serving(ServerKeys keys, int tick, Member? self, string defaultHost)
     {
         var serving = new ServingOptions
         {
-            Host = keys["clientPortAddress"] ?? self?.Clients?.Host ?? "",
+            Host = keys["clientPortAddress"] ?? self?.Clients?.Host ?? defaultHost,
             Port = PortOf("clientPort") ?? self?.Clients?.Port,
             Security = SecurityKeys.Logins(keys),
             Secure = PortOf("secureClientPort") is { } port ? (keys["secureClientPortAddress"] ?? "", port, SecurityKeys.Tls(keys, "ssl.").Server) : null,

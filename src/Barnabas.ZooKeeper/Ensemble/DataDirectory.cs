@@ -32,6 +32,11 @@ internal sealed class DataDirectory : IDisposable
         _disk.EnsureDirectory(_path);
         _disk.EnsureDirectory(LogPath);
         _lock = _disk.TryLock(Path.Combine(LogPath, ".lock")) ?? throw new IOException($"Another server uses {options.LogDirectory}: stop it, or give each its own directories.");
+        if (_disk is FileDisk)
+        {
+            MakePrivate(options.DataDirectory);
+            MakePrivate(options.LogDirectory);
+        }
     }
 
     public string LogPath { get; }
@@ -131,6 +136,15 @@ internal sealed class DataDirectory : IDisposable
     }
 
     public void Dispose() => _lock.Dispose();
+
+    /// <summary>Hides existing data from other users, also the files of Apache ZooKeeper that were imported.</summary>
+    private void MakePrivate(string directory)
+    {
+        if (PrivateFiles.Restrict(directory, static name => name is Name or "version-2") is { } failure)
+        {
+            _options.Logger.NotPrivate(directory, failure);
+        }
+    }
 
     private void WriteNote() => _disk.ReplaceFile(NotePath, $"ensemble={EnsembleId}\nvoters={string.Join(',', Voters)}\nimported={string.Join(',', _original.Names)}\n");
 }

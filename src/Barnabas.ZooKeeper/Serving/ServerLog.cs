@@ -29,6 +29,10 @@ internal static partial class ServerLog
     [LoggerMessage(LogLevel.Information, "Imported Apache ZooKeeper's data as of zxid 0x{Zxid:x}. The files in {Directory}, which end at 0x{OwnZxid:x}, are unchanged and no longer used")]
     public static partial void Imported(this ILogger logger, long zxid, string directory, long ownZxid);
 
+    [LoggerMessage(LogLevel.Warning, "Other users may be able to read the data in {Directory}, because its rights cannot be changed: {Reason} "
+        + "As the directory's owner, run chmod -R o-rwx on it")]
+    public static partial void NotPrivate(this ILogger logger, string directory, string reason);
+
     [LoggerMessage(LogLevel.Warning, "Skipping the snapshot {Path}: {Reason}")]
     public static partial void SkippedSnapshot(this ILogger logger, string path, string reason);
 

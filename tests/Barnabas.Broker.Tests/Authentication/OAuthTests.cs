@@ -8,6 +8,9 @@ namespace Barnabas.Broker.Tests.Authentication;
 [Slow]
 public sealed class OAuthTests : IAsyncLifetime
 {
+    private const string Own = "listener.name.sasl_plaintext.oauthbearer.";
+    private const string Package = "org.apache.kafka.common.security.oauthbearer.";
+
     private readonly SaslNode _node = new();
     private readonly IdentityProvider _provider;
 
@@ -76,8 +79,6 @@ public sealed class OAuthTests : IAsyncLifetime
     [Fact]
     public async Task Validating_handler_without_keys_stops_the_start()
     {
-        const string Own = "listener.name.sasl_plaintext.oauthbearer.";
-        const string Package = "org.apache.kafka.common.security.oauthbearer.";
         await using var node = new SaslNode();
 
         var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => node.StartAsync(
@@ -88,16 +89,68 @@ public sealed class OAuthTests : IAsyncLifetime
         Assert.Contains("sasl.oauthbearer.jwks.endpoint.url", refusal.Message);
     }
 
+    [Theory]
+    [InlineData("sasl.oauthbearer.expected.audience", IdentityProvider.Audience)]
+    [InlineData("sasl.oauthbearer.expected.issuer", " ")]
+    [InlineData("sasl.oauthbearer.allow.unverified.issuer", "false")]
+    public async Task Keys_without_an_issuer_stop_the_start(string key, string value)
+    {
+        await using var node = new SaslNode();
+
+        var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => node.StartAsync(
+            ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("sasl.oauthbearer.jwks.endpoint.url", _provider.KeysUrl), (key, value)));
+
+        Assert.Contains("set sasl.oauthbearer.expected.issuer", refusal.Message);
+    }
+
     [Fact]
-    public async Task Issuer_and_audience_that_nothing_checks_are_warned_of()
+    public async Task Missing_audience_is_warned_of()
     {
         await using var node = new SaslNode();
 
         await node.StartAsync(
-            ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("sasl.oauthbearer.jwks.endpoint.url", _provider.KeysUrl));
+            ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+            ("sasl.oauthbearer.jwks.endpoint.url", _provider.KeysUrl),
+            ("sasl.oauthbearer.expected.issuer", IdentityProvider.Issuer));
 
-        Assert.Matches("WARN .*sasl.oauthbearer.expected.issuer", node.Log);
         Assert.Matches("WARN .*sasl.oauthbearer.expected.audience", node.Log);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("clientId=broker clientSecret=secret")]
+    public async Task Entry_that_does_not_ask_for_unsigned_tokens_stops_the_start(string options)
+    {
+        await using var node = new SaslNode();
+
+        var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => node.StartAsync(
+            ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+            ($"{Own}sasl.jaas.config", $"{Package}OAuthBearerLoginModule required {options};")));
+
+        Assert.Contains("nothing checks tokens", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData("unsecuredValidatorPrincipalClaimName=\"sub\"", null)]
+    [InlineData("unsecuredLoginStringClaim_sub=broker", null)]
+    [InlineData("", "OAuthBearerUnsecuredValidatorCallbackHandler")]
+    public async Task Unsigned_tokens_are_accepted_on_request(string options, string? handler)
+    {
+        await using var node = new SaslNode();
+        await node.StartAsync(
+        [
+            ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+            ($"{Own}sasl.jaas.config", $"{Package}OAuthBearerLoginModule required {options};"),
+            .. handler is null ? [] : new[] { ($"{Own}sasl.server.callback.handler.class", Package + handler) },
+        ]);
+        Dictionary<string, string> client = new()
+        {
+            ["security.protocol"] = "SASL_PLAINTEXT",
+            ["sasl.mechanism"] = "OAUTHBEARER",
+            ["sasl.jaas.config"] = $"{Package}OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=alice;",
+        };
+
+        Assert.Equal("User:alice", await node.LogInAsync(AdminOptions.FromProperties(client).Sasl!));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Network.Serving;
+using Barnabas.Storage.Directories;
 
 namespace Barnabas.Broker.Tests.Configuration;
 
@@ -12,8 +13,9 @@ public sealed class BrokerConfigurationTests
 
         Assert.Equal(1, configuration.NodeId);
         Assert.True(configuration.IsBroker && configuration.IsController && configuration.IsSingleNode);
-        Assert.Equal(new ListenerEndpoint("PLAINTEXT", "", 9092, SecurityProtocol.Plaintext), Assert.Single(configuration.Listeners));
-        Assert.Equal(["/tmp/kafka-logs"], configuration.LogDirs);
+        Assert.Equal(new ListenerEndpoint("PLAINTEXT", "localhost", 9092, SecurityProtocol.Plaintext), Assert.Single(configuration.Listeners));
+        DefaultDirectories directories = DefaultDirectories.OfThisUser;
+        Assert.Equal(directories.UsedInTemporary("kafka-logs") ?? directories.InUser("barnabas"), Assert.Single(configuration.LogDirs));
         Assert.Empty(configuration.UnknownKeys);
         Assert.Empty(configuration.KeysNotActedOn);
     }

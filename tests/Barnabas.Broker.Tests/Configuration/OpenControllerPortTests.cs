@@ -17,7 +17,8 @@ public sealed class OpenControllerPortTests
     [InlineData(null)]
     [InlineData(Secured)]
     [InlineData($"{Mapped}SASL_PLAINTEXT")]
-    public async Task Port_that_was_not_open_before_stops_the_start_until_it_has_a_protocol(string? before)
+    [InlineData($"{Mapped}PLAINTEXT")]
+    public async Task Open_port_stops_the_start_until_it_has_a_protocol(string? before)
     {
         if (before is not null)
         {
@@ -31,45 +32,24 @@ public sealed class OpenControllerPortTests
         await RunAsync($"{Mapped}SASL_PLAINTEXT");
     }
 
-    [Fact]
-    public async Task New_port_on_loopback_starts_with_a_warning()
-    {
-        await RunAsync(Grown.Replace("://:0", "://127.0.0.1:0"));
-
-        Assert.Single(_log.Texts, static line => line.Contains("CONTROLLER accepts requests from anybody"));
-    }
-
-    [Fact]
-    public async Task Cluster_that_has_run_with_the_open_port_starts_with_a_warning()
-    {
-        await RunAsync($"{Mapped}PLAINTEXT");
-
-        await RunAsync(Grown);
-        await RunAsync(Grown);
-
-        Assert.Equal(2, _log.Texts.Count(static line => line.Contains("CONTROLLER accepts requests from anybody")));
-    }
-
     [Theory]
-    [InlineData("SASL_PLAINTEXT", "", 1)]
-    [InlineData("SASL_PLAINTEXT", "listener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT", 0)]
-    [InlineData("PLAINTEXT", "", 0)]
-    public void Warning_names_a_port_that_only_the_default_leaves_open(string protocol, string map, int warnings)
+    [InlineData("SASL_PLAINTEXT://one:9092,CONTROLLER://one:9093", "", true)]
+    [InlineData("SASL_PLAINTEXT://one:9092,CONTROLLER://127.0.0.1:9093", "", true)]
+    [InlineData("PLAINTEXT://one:9092,SSL://one:9094,CONTROLLER://one:9093", "", true)]
+    [InlineData("SSL://one:9092,CONTROLLER://one:9093", "listener.security.protocol.map=SSL:SSL,CONTROLLER:PLAINTEXT", false)]
+    [InlineData("PLAINTEXT://one:9092,CONTROLLER://one:9093", "", false)]
+    public void Port_is_refused_if_only_the_default_leaves_it_open(string listeners, string map, bool isRefused)
     {
-        var log = new LogLines();
         var properties = PropertiesReader.Parse($"""
             node.id=1
             process.roles=broker,controller
-            listeners={protocol}://one:9092,CONTROLLER://one:9093
-            inter.broker.listener.name={protocol}
+            listeners={listeners}
+            inter.broker.listener.name={listeners.Split(':')[0]}
             controller.listener.names=CONTROLLER
-            controller.quorum.bootstrap.servers=one:9093
             {map}
             """);
 
-        ConfigurationLog.WarnOfOpenControllerPort(log, BrokerConfiguration.Parse(properties));
-
-        Assert.Equal(warnings, log.Texts.Count(static line => line.Contains("CONTROLLER accepts requests from anybody")));
+        Assert.Equal(isRefused, OpenControllerPorts.WhyRefused(BrokerConfiguration.Parse(properties)) is not null);
     }
 
     private async Task RunAsync(string listeners)

@@ -57,7 +57,8 @@ public sealed class RegistryLoginTests
             Configuration = new Dictionary<string, string>
             {
                 ["sasl.enabled.mechanisms"] = "PLAIN,OAUTHBEARER",
-                ["listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config"] = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;",
+                ["listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config"] =
+                    "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredValidatorPrincipalClaimName=sub;",
             },
         });
         await site.Http.AskAsync(site.Url, Register, 200, Schema, Token(3600));

@@ -27,6 +27,23 @@ public sealed class RenderingTests
         Assert.Equal(manifests, (await HelmAsync(values, "template")).Out);
     }
 
+    [Theory]
+    [InlineData("controllers=3", "")]
+    [InlineData("auth.secret=users", "9092 9094 9080")]
+    [InlineData("metrics.podMonitor=true", "9080")]
+    [InlineData("metrics.podMonitor=true,registry.open=true", "")]
+    [InlineData($"{External},external.allowPlaintext=true", "9094")]
+    [InlineData("auth.secret=users,allowFrom[0].podSelector.matchLabels.app=shop", "9094")]
+    public async Task Policy_opens_ports_to_everybody_only_with_logins_or_on_request(string values, string ports)
+    {
+        string manifests = (await HelmAsync(values, "template")).Succeeded().Out;
+        string policy = Assert.Single(manifests.Split("\n---\n"), static manifest => manifest.Contains("kind: NetworkPolicy"));
+
+        var open = policy.Split("- ports:")[1..].Where(static rule => !rule.Contains("from:"));
+
+        Assert.Equal(ports, string.Join(' ', Regex.Matches(string.Concat(open), @"\d+").Select(static port => port.Value)));
+    }
+
     [Fact]
     public async Task Restore_names_the_new_cluster()
     {

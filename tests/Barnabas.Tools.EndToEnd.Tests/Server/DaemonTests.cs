@@ -37,6 +37,16 @@ public sealed class DaemonTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Log_and_data_have_no_rights_for_others_and_keep_those_of_the_group()
+    {
+        (await RunAsync($"umask 002 && bin/kafka-server-start.sh -daemon config/server.properties {FreePorts("")}")).Succeeded();
+        (await RunAsync("bin/barnabas server stop config/server.properties")).Succeeded();
+
+        string[] files = [Path.Combine(_checkout.Root, "logs", "kafkaServer.out"), Path.Combine(_checkout.Root, "data", "bootstrap.checkpoint")];
+        Assert.All(files, static file => Assert.Equal("660", Convert.ToString((int)Rights.Of(file), 8)));
+    }
+
+    [Fact]
     public async Task Hangup_stops_a_broker_in_the_foreground_cleanly()
     {
         const string Stop = "bin/barnabas server stop config/server.properties --signal HUP";

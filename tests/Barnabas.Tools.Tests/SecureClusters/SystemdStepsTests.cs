@@ -50,12 +50,20 @@ public sealed class SystemdStepsTests : IDisposable
     }
 
     [Fact]
+    public void Only_the_service_and_its_group_may_read_the_data()
+    {
+        Assert.Equal(("0750", "0027"), (Find(Unit, "StateDirectoryMode=(.+)"), Find(Unit, "UMask=(.+)")));
+        Assert.Equal($"-m 750 -o {User} -g {User}", Find(Page, $"sudo install -d (.+) {State}"));
+        Assert.Equal(State, Find(Page, $"sudo useradd .* --home-dir (.+) {User}"));
+    }
+
+    [Fact]
     public void Node_is_formatted_as_the_user_and_in_the_directory_of_the_service()
     {
         string directory = Find(Unit, "WorkingDirectory=(.+)").Replace("%S", "/var/lib", StringComparison.Ordinal);
 
         Assert.Contains(
-            $"cd {directory}\nsudo -u {User} /opt/barnabas/bin/barnabas storage format ",
+            $"sudo -u {User} env -C {directory} /opt/barnabas/bin/barnabas storage format ",
             Section("A node that you format yourself"));
     }
 

@@ -43,6 +43,18 @@ public sealed class ServerPropertiesTests : IDisposable
     }
 
     [Fact]
+    public void File_without_an_address_opens_all_interfaces_only_in_a_container()
+    {
+        File.WriteAllText(_file, "node.id=1\nprocess.roles=broker,controller\n");
+
+        Assert.Equal("localhost", HostOf(environment: null));
+        Assert.Equal("", HostOf([]));
+
+        string HostOf(Dictionary<string, string>? environment) =>
+            Assert.Single(BrokerConfiguration.Parse(ServerProperties.Read(_file, [], environment)).Listeners).Host;
+    }
+
+    [Fact]
     public void Override_wins_over_variable_and_variable_over_file()
     {
         File.WriteAllText(_file, "node.id=5\nnum.partitions=1\nnum.io.threads=1\nmessage.max.bytes=1000\n");

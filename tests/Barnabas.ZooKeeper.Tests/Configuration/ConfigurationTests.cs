@@ -1,3 +1,4 @@
+using Barnabas.Storage.Directories;
 using Barnabas.ZooKeeper.Configuration;
 
 namespace Barnabas.ZooKeeper.Tests.Configuration;
@@ -8,8 +9,44 @@ public sealed class ConfigurationTests : Lab
     public void Every_key_of_the_shipped_file_has_an_effect()
     {
         var shipped = ZooKeeperConfiguration.Read(Path.Combine(Repository.Root, "config/zookeeper.properties"), _ => null);
-        Assert.Equal(("/tmp/zookeeper", 2181), (shipped.Options.DataDirectory, shipped.Options.Serving.Port));
+        Assert.Equal(("localhost", 2181), (shipped.Options.Serving.Host, shipped.Options.Serving.Port));
         Assert.Empty(shipped.Ignored);
+    }
+
+    [Fact]
+    public void Data_is_in_the_users_directory_unless_the_temporary_one_has_some()
+    {
+        using var machine = new TemporaryDirectory();
+        var directories = new DefaultDirectories(machine.Combine("home"), machine.Combine("tmp"));
+        string old = Directory.CreateDirectory(machine.Combine("tmp", "zookeeper")).FullName;
+        Assert.Equal(machine.Combine("home", "barnabas-zookeeper"), Chosen());
+
+        Directory.CreateDirectory(Path.Combine(old, "version-2"));
+        Assert.Equal(old, Chosen());
+
+        string Chosen() => Path.GetFullPath(
+            ZooKeeperConfiguration.Read(Path.Combine(Repository.Root, "config/zookeeper.properties"), _ => null, directories).Options.DataDirectory);
+    }
+
+    [Theory]
+    [InlineData("datadir=/srv/zookeeper")]
+    [InlineData("dataLogDir=/srv/zookeeper")]
+    public void Other_key_for_the_data_keeps_the_default_directory_from_being_used(string line) => Assert.Contains(
+        "dataDir is not set",
+        Assert.Throws<FormatException>(() => ZooKeeperConfiguration.Read(Write("clientPort=2181", line), _ => null)).Message);
+
+    [Theory]
+    [InlineData("", null, "localhost")]
+    [InlineData("", "true", "")]
+    [InlineData("clientPortAddress=0.0.0.0", null, "0.0.0.0")]
+    [InlineData("server.1=a:2888:3888", null, "")]
+    [InlineData("server.1=a:2888:3888;127.0.0.1:2181", "true", "127.0.0.1")]
+    public void Server_that_names_no_address_listens_on_localhost(string line, string? inContainer, string host)
+    {
+        var read = ZooKeeperConfiguration.Read(
+            Write("dataDir=data", "clientPort=2181", line), name => name == "BARNABAS_IN_CONTAINER" ? inContainer : null);
+
+        Assert.Equal(host, read.Options.Serving.Host);
     }
 
     [Fact]

@@ -173,6 +173,23 @@ public sealed class ServerTests : Lab
     }
 
     [Fact]
+    public async Task New_and_existing_data_is_hidden_from_other_users()
+    {
+        string data = NewPath(), log = NewPath();
+        ServerFiles files = Configure($"dataDir={data}", $"dataLogDir={log}");
+        ZooKeeperServer first = await StartAsync(files);
+        await ConnectAsync(first.Address);
+        await first.DisposeAsync();
+        Assert.Empty(Rights.GivenToOthers(data).Concat(Rights.GivenToOthers(log)));
+
+        Rights.OpenToOthers(data);
+        Rights.OpenToOthers(log);
+        await StartAsync(files);
+
+        Assert.Empty(Rights.ReadableByOthers(data).Concat(Rights.ReadableByOthers(log)));
+    }
+
+    [Fact]
     public async Task Swapped_directories_are_refused()
     {
         string data = NewPath(), log = NewPath();

@@ -16,7 +16,8 @@ await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
     Configuration = new Dictionary<string, string>
     {
         ["sasl.enabled.mechanisms"] = "PLAIN,OAUTHBEARER",
-        ["listener.name.sasl_ssl.oauthbearer.sasl.jaas.config"] = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;",
+        ["listener.name.sasl_ssl.oauthbearer.sasl.jaas.config"] =
+            "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredValidatorPrincipalClaimName=sub;",
     },
 });
 await kafka.CreateTopicAsync("orders");

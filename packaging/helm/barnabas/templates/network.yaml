@@ -62,12 +62,22 @@ spec:
     matchLabels: {{- include "barnabas.nodeLabels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    {{- with .Values.allowFrom }}
+    {{- if .Values.allowFrom }}
     - ports: [{ port: 9094 }]
     - ports: [{ port: 9092 }, { port: 9080 }]
-      from: {{ toJson . }}
-    {{- else }}
+      from: {{ toJson .Values.allowFrom }}
+    {{- else if .Values.auth.secret }}
     - ports: [{ port: 9092 }, { port: 9094 }, { port: 9080 }]
+    {{- else }}
+    # Without logins, every client may do everything, so other namespaces reach only what the values ask for.
+    - ports: [{ port: 9092 }, { port: 9080 }]
+      from: [{ podSelector: {} }]
+    {{- if .Values.external.type }}
+    - ports: [{ port: 9094 }]
+    {{- end }}
+    {{- if and (.Values.metrics).podMonitor (not .Values.registry.open) }}
+    - ports: [{ port: 9080 }]
+    {{- end }}
     {{- end }}
     - ports: [{ port: 9091 }, { port: 9092 }, { port: 9093 }, { port: 9080 }]
       from:

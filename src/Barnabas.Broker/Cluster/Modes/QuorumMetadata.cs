@@ -89,7 +89,7 @@ internal sealed class QuorumMetadata : INodeMetadata
                 Threads = options.Threads,
                 QuorumGate = gate,
                 Bootstrap = bootstrap,
-                WhyNotActive = image => (image.IsEmpty ? node.BootstrapRefusal : null) ?? OpenControllerPorts.WhyRefused(configuration, image),
+                WhyNotActive = image => image.IsEmpty ? node.BootstrapRefusal : null,
                 Registration = _registration,
                 Resign = () => tasks.Start("resigning as the active controller", _member.Quorum.ResignAsync),
                 MaxBytesBetweenSnapshots = configuration.MetadataLogMaxRecordBytesBetweenSnapshots,

@@ -12,8 +12,8 @@ internal static partial class AuthenticationLog
     [LoggerMessage(2, LogLevel.Warning, "Listener {Listener} accepts UNSIGNED OAUTHBEARER tokens: ANYBODY CAN LOG IN AS ANY USER. Outside development, set sasl.oauthbearer.jwks.endpoint.url")]
     public static partial void UnsignedTokens(ILogger logger, string listener);
 
-    [LoggerMessage(3, LogLevel.Warning, "Listener {Listener} may accept tokens that were issued for other services: set {Key}")]
-    public static partial void UncheckedClaim(ILogger logger, string listener, string key);
+    [LoggerMessage(3, LogLevel.Warning, "Listener {Listener} accepts only tokens that name no audience, which may be meant for other services: set sasl.oauthbearer.expected.audience")]
+    public static partial void NoAudience(ILogger logger, string listener);
 
     [LoggerMessage(4, LogLevel.Error, "The keys that verify OAUTHBEARER tokens were not fetched: {Reason}")]
     public static partial void NoSigningKeys(ILogger logger, string reason);

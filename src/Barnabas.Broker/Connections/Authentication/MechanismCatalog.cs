@@ -48,7 +48,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
             SaslMechanisms.OAuthBearer when handler == SignedHandler
                 || (handler != UnsignedHandler && settings[SaslOAuthBearerJwksEndpointUrl.Name] is not null) =>
                 Once(OfferSigned),
-            SaslMechanisms.OAuthBearer => OfferUnsigned(listener, settings),
+            SaslMechanisms.OAuthBearer => OfferUnsigned(listener, settings, hasUnsignedHandler: handler == UnsignedHandler),
             _ => Once(OfferScram),
         };
         return new(settings.Mechanism, begin, (long)(settings.Number(ListenersConfigs.ConnectionsMaxReauthMs.Name) ?? 0));
@@ -76,23 +76,24 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
     private Func<ILoginExchange> OfferSigned(ListenerSasl listener, SaslSettings settings)
     {
         settings.BuiltInClass(SaslOAuthBearerJwtValidatorClass.Name, "DefaultJwtValidator", "BrokerJwtValidator");
+        SignedTokenValidator.RequireIssuer(settings);
         SignedTokenValidator validator = new(settings, new SigningKeys(settings, logger, tasks));
-        foreach (string key in validator.MissingKeys)
+        if (validator.LacksAudience)
         {
-            AuthenticationLog.UncheckedClaim(logger, listener.Name, key);
+            AuthenticationLog.NoAudience(logger, listener.Name);
         }
 
         return () => new OAuthExchange(validator.ValidateAsync);
     }
 
-    private Func<ILoginExchange> OfferUnsigned(ListenerSasl listener, SaslSettings settings)
+    private Func<ILoginExchange> OfferUnsigned(ListenerSasl listener, SaslSettings settings, bool hasUnsignedHandler)
     {
-        // Kafka does not start without an entry either. Enabling the mechanism alone must not open the listener to everybody.
-        if (listener.FindJaas(settings.Mechanism) is null)
+        // Anybody can make an unsigned token, so a forgotten URL must not be enough to accept one.
+        if (!hasUnsignedHandler && settings.Jaas.WithPrefix("unsecured").Count == 0)
         {
             throw new SettingException(
-                $"{settings.MechanismKey} has OAUTHBEARER, but nothing checks tokens: set "
-                    + $"{SaslOAuthBearerJwksEndpointUrl} or, for unsigned tokens in development, {settings.Jaas.Source}.");
+                $"{settings.MechanismKey} has OAUTHBEARER, but nothing checks tokens: set {SaslOAuthBearerJwksEndpointUrl}. "
+                    + $"To accept unsigned tokens in development, add unsecuredValidatorPrincipalClaimName=\"sub\" to {settings.Jaas.Source}.");
         }
 
         AuthenticationLog.UnsignedTokens(logger, listener.Name);

@@ -2,6 +2,7 @@ using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Raft.Consensus;
+using Barnabas.Storage.Directories;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -315,6 +316,11 @@ public sealed class BrokerConfiguration
     public static BrokerConfiguration Parse(IReadOnlyDictionary<string, string> properties)
     {
         BrokerConfiguration configuration = Unchecked(properties, out var unresolved);
+        if (SafeDefaults.For(configuration, DefaultDirectories.OfThisUser) is { Count: > 0 } added)
+        {
+            configuration = Unchecked(added.UnionBy(properties, static pair => pair.Key).ToDictionary());
+        }
+
         string[] errors =
             [.. unresolved.Where(error => ProvidedValues.IsNeeded(error.Key, configuration)).Select(static error => error.Value), .. configuration.Errors];
         return errors.Length == 0 ? configuration : throw new ConfigurationException(string.Join(Environment.NewLine, errors));

@@ -32,14 +32,6 @@ internal static partial class ConfigurationLog
         }
     }
 
-    internal static void WarnOfOpenControllerPort(ILogger logger, BrokerConfiguration configuration)
-    {
-        foreach (string listener in OpenControllerPorts.Of(configuration))
-        {
-            OpenControllerPort(logger, listener);
-        }
-    }
-
     /// <summary>Returns a callback for each dynamic change of the configuration. It warns once about each key that has no effect, and about each invalid value.</summary>
     public static Action<BrokerConfiguration> WarnOfDynamicKeysWithoutEffect(ILogger logger)
     {
@@ -80,13 +72,6 @@ internal static partial class ConfigurationLog
             TopicKeysDropped(logger, topic, string.Join(", ", added));
         }
     }
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The controller listener {Listener} accepts requests from anybody, without TLS or a login, "
-            + "unlike other listeners of this "
-            + "node. Set a secure protocol for the listener in listener.security.protocol.map")]
-    private static partial void OpenControllerPort(ILogger logger, string listener);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

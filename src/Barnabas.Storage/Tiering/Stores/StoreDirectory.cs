@@ -141,6 +141,10 @@ internal sealed partial class StoreDirectory(string root, StoreContext context)
     [GeneratedRegex(@"/\+(?<=[^/]{255}/\+)")]
     private static partial Regex Fold();
 
+    /// <summary>The folder of the backups, and those of tiered topics, whose names end with the topic's id.</summary>
+    [GeneratedRegex("^_barnabas$|.-[A-Za-z0-9_-]{22}$")]
+    private static partial Regex FolderOfObjects();
+
     private static void Sync(string directory) => new LogSyncer(FileDisk.Instance, directory).SyncDirectory(directory);
 
     private string PathOf(string key)
@@ -186,7 +190,7 @@ internal sealed partial class StoreDirectory(string root, StoreContext context)
         CheckRoot();
         if (!_wasMarked)
         {
-            Directory.CreateDirectory(Own);
+            PrivateFiles.CreateDirectory(Own);
             Sync(Root);
             _wasMarked = true;
         }
@@ -195,6 +199,9 @@ internal sealed partial class StoreDirectory(string root, StoreContext context)
         {
             DateTime oldest = context.Time.GetUtcNow().UtcDateTime - MaxUploadAge;
             DeleteUploads($"*{UploadSuffix}", path => File.GetLastWriteTimeUtc(path) < oldest);
+
+            // A failure is expected: another broker's user owns the folder, or the share takes its rights from the mount.
+            _ = PrivateFiles.Restrict(Root, FolderOfObjects().IsMatch);
             _hasCleaned = true;
         }
     }
@@ -214,7 +221,7 @@ internal sealed partial class StoreDirectory(string root, StoreContext context)
         const int WindowsSharingViolation = unchecked((int)0x80070020);
         try
         {
-            return new FileStream(Path.Join(Own, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+            return PrivateFiles.OpenOrCreate(Path.Join(Own, "lock"), FileShare.None);
         }
         catch (IOException failure) when (failure.HResult is WouldBlockOnLinux or WouldBlockOnBsd or WindowsSharingViolation)
         {
@@ -329,7 +336,7 @@ internal sealed partial class StoreDirectory(string root, StoreContext context)
             bool hasParent = false;
             try
             {
-                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+                PrivateFiles.CreateDirectory(Path.GetDirectoryName(path)!);
                 hasParent = true;
                 FileDisk.Instance.MoveFile(temporary, path);
                 break;

@@ -22,6 +22,28 @@ public sealed class DirectoryStoreTests : ObjectStoreContract, IDisposable
     }
 
     [Fact]
+    public async Task New_objects_have_no_rights_for_others()
+    {
+        Assert.True(await Open().TryPutAsync("a/b/key", new byte[1], expectedVersion: null, default));
+
+        Assert.Empty(Rights.GivenToOthers(Root));
+    }
+
+    [Fact]
+    public async Task Existing_objects_are_hidden_from_others_at_the_first_write()
+    {
+        foreach (string key in (string[])["_barnabas/backups/old", "orders-tUhPDcXgTYqq51kyxS8Cjg/0/old", "website/index.html"])
+        {
+            await PutAsync(Open(), key, "old");
+        }
+
+        Rights.OpenToOthers(Root);
+        await PutAsync(Open(), "_barnabas/backups/new", "new");
+
+        Assert.Equal([Path.Combine(Root, "website", "index.html")], Rights.ReadableByOthers(Root));
+    }
+
+    [Fact]
     public async Task A_share_that_is_not_mounted_is_no_empty_store()
     {
         IObjectStore running = Open();

@@ -1,5 +1,6 @@
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.OAuth;
+using Barnabas.Network.Security;
 using Barnabas.Protocol.Java;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
@@ -25,15 +26,22 @@ internal sealed class SignedTokenValidator(SaslSettings settings, SigningKeys ke
             SaslOAuthBearerClockSkewSeconds.Name)
         { TrimsSubject = true };
 
-    /// <summary>The keys of the claims that are neither expected to have a value, nor left unverified on purpose.</summary>
-    public IEnumerable<string> MissingKeys =>
-        from claim in new[]
+    /// <summary>Whether the audience is neither expected to have a value, nor left unverified on purpose.</summary>
+    public bool LacksAudience => _audiences.Length == 0 && !_allowsAnyAudience;
+
+    /// <summary>Refuses keys without an issuer, because a provider may sign the tokens of all its tenants with the same keys.</summary>
+    /// <exception cref="SettingException">The issuer is neither expected to have a value, nor left unverified on purpose.</exception>
+    public static void RequireIssuer(SaslSettings settings)
+    {
+        if (settings[SaslOAuthBearerJwksEndpointUrl.Name] is not null
+            && settings[SaslOAuthBearerExpectedIssuer.Name] is null
+            && !IsOn(settings, SaslOAuthBearerAllowUnverifiedIssuer.Name))
         {
-            (Expected: SaslOAuthBearerExpectedIssuer.Name, Waiver: SaslOAuthBearerAllowUnverifiedIssuer.Name),
-            (Expected: SaslOAuthBearerExpectedAudience.Name, Waiver: SaslOAuthBearerAllowUnverifiedAudience.Name),
+            throw new SettingException(
+                $"{settings.MechanismKey} has OAUTHBEARER, but nothing checks who has issued a token: set {SaslOAuthBearerExpectedIssuer} "
+                    + $"to the iss claim of your provider's tokens. To accept any issuer, set {SaslOAuthBearerAllowUnverifiedIssuer}=true.");
         }
-        where settings[claim.Expected] is null && !IsOn(settings, claim.Waiver)
-        select claim.Expected;
+    }
 
     /// <exception cref="IOException">The provider's keys are not available.</exception>
     public async ValueTask<LoginStep> ValidateAsync(string token)

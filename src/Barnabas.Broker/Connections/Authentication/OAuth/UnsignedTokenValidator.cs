@@ -6,7 +6,7 @@ using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Authentication.OAuth;
 
-/// <summary>Accepts unsigned tokens, as Kafka does by default. Anybody can make one, so this is for development only. Immutable.</summary>
+/// <summary>Accepts unsigned tokens. Anybody can make one, so this is for development only. Immutable.</summary>
 internal sealed class UnsignedTokenValidator(JaasEntry jaas, TimeProvider time)
 {
     private const string SkewOption = "unsecuredValidatorAllowableClockSkewMs";

@@ -10,7 +10,8 @@ internal static class ListenersConfigs
 
     public static readonly ConfigKey<IReadOnlyList<string>> Listeners =
         Theme.List("listeners", High, PerBroker).Default("PLAINTEXT://:9092").DistinctNonEmpty().ActedOn()
-            .Doc("Addresses to listen on: NAME://host:port, separated by commas; an empty host means every interface.");
+            .Doc("Addresses to listen on: NAME://host:port, separated by commas; an empty host means every interface. "
+                + "A single node without advertised.listeners defaults to localhost.");
 
     public static readonly ConfigKey<IReadOnlyList<string>?> AdvertisedListeners =
         Theme.List("advertised.listeners", High).DistinctNonEmpty().ActedOn()

@@ -11,7 +11,8 @@ internal static class LogsConfigs
 
     public static readonly ConfigKey<IReadOnlyList<string>> LogDir =
         Theme.List("log.dir", High).Default("/tmp/kafka-logs").DistinctNonEmpty().ActedOn()
-            .Doc("Directory of the partition logs if log.dirs is not set.");
+            .Doc("Directory of the partition logs if log.dirs is not set. "
+                + "The default applies only if it has data; otherwise the user's data directory does.");
 
     public static readonly ConfigKey<IReadOnlyList<string>?> LogDirs =
         Theme.List("log.dirs", High).DistinctNonEmpty().ActedOn()

@@ -130,7 +130,7 @@ internal static class SaslConfigs
 
     public static readonly ConfigKey<bool> SaslOAuthBearerAllowUnverifiedIssuer =
         Theme.Boolean("sasl.oauthbearer.allow.unverified.issuer", Medium).Default(false).ActedOn()
-            .Doc("Accept tokens of any issuer without a warning if sasl.oauthbearer.expected.issuer is not set.");
+            .Doc("Accept tokens of any issuer if sasl.oauthbearer.expected.issuer is not set.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> SaslOAuthBearerExpectedAudience =
         Theme.List("sasl.oauthbearer.expected.audience", High).Default("").Distinct().ActedOn()
@@ -138,7 +138,7 @@ internal static class SaslConfigs
 
     public static readonly ConfigKey<string?> SaslOAuthBearerExpectedIssuer =
         Theme.String("sasl.oauthbearer.expected.issuer", High).ActedOn()
-            .Doc("Issuer that a token must name.");
+            .Doc("Issuer that a token must name; required with sasl.oauthbearer.jwks.endpoint.url.");
 
     public static readonly ConfigKey<int> SaslOAuthBearerClockSkewSeconds =
         Theme.Int("sasl.oauthbearer.clock.skew.seconds", Low).Default(30).ActedOn()
