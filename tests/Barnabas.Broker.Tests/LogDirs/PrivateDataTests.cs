@@ -16,7 +16,6 @@ public sealed class PrivateDataTests : IDisposable
     {
         await RunAsync(createsTopic: true);
 
-        Assert.True(Directory.Exists(_machine.Combine("disk", "data", "salaries-0")));
         Assert.Empty(Rights.GivenToOthers(_machine.Path));
     }
 
@@ -52,7 +51,8 @@ public sealed class PrivateDataTests : IDisposable
         if (createsTopic)
         {
             await using var admin = new AdminClient(new AdminOptions { BootstrapServers = $"127.0.0.1:{broker.Listeners[0].Port}" });
-            await admin.CreateTopicAsync(new NewTopic("salaries", 1, 1));
+            await admin.CreateTopicsAsync([new NewTopic("salaries", 1, 1)]);
+            await Wait.UntilAsync(() => Task.FromResult(Directory.Exists(_machine.Combine("disk", "data", "salaries-0"))));
         }
 
         await broker.StopAsync();
