@@ -1,6 +1,7 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Topics;
 
 namespace Barnabas.Broker.Tests.LogDirs;
 
