@@ -10,6 +10,11 @@ public static class Promise
     private static readonly UpgradeStep[] Steps =
     [
         new("docs/reference/tools.md", "Configs: min.insync.replicas=1,", "Configs: ", "`topics --describe` no longer lists the default"),
+        new(
+            "tests/packages/OtherClients/Program.cs",
+            "OAuthBearerLoginModule required;",
+            "OAuthBearerLoginModule required unsecuredValidatorPrincipalClaimName=sub;",
+            "unsecuredValidatorPrincipalClaimName"),
     ];
 
     /// <summary>Lists the README, the packages' READMEs, and the manual without its design pages and decisions.</summary>
