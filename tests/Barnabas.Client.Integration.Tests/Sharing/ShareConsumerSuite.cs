@@ -24,11 +24,11 @@ public abstract class ShareConsumerSuite(TargetCluster target) : ClusterSuite(ta
         await ProduceAsync(topic, 0, 150);
         await ProduceAsync(topic, 1, 150);
         ConcurrentBag<(int Partition, long Offset, int Count)> seen = [];
-        using var done = new CancellationTokenSource(Bound);
+        using var bound = new CancellationTokenSource(Bound);
         async Task WorkAsync()
         {
             await using var member = Member(topic, group, new() { ShareAcquireMode = mode, MaxPollRecords = 7, FetchMaxWaitMs = 50 });
-            while (!done.IsCancellationRequested)
+            while (seen.Count < 300 && !bound.IsCancellationRequested)
             {
                 foreach (var delivery in await member.PollAsync(TimeSpan.FromMilliseconds(50), Token))
                 {
@@ -41,12 +41,20 @@ public abstract class ShareConsumerSuite(TargetCluster target) : ClusterSuite(ta
             await member.CommitAsync(Token);
         }
 
-        Task[] members = [WorkAsync(), WorkAsync(), WorkAsync()];
-        await DrainedAsync(topic, group, partitions: 2);
-        await done.CancelAsync();
-        await Task.WhenAll(members);
+        await Task.WhenAll(WorkAsync(), WorkAsync(), WorkAsync());
 
         Assert.Equal(from partition in Enumerable.Range(0, 2) from offset in Enumerable.Range(0, 150) select (partition, (long)offset, 1), seen.Order());
+
+        // Apache Kafka reads the start offset and the number of finished records without a common lock when it stores them. After concurrent
+        // acknowledgements, its lag can therefore stay too high until the next write. One more record in each partition causes that write.
+        await ProduceAsync(topic, 0, 1);
+        await ProduceAsync(topic, 1, 1);
+        await using var last = Member(topic, group);
+        var rest = await ReadAsync(last, 2);
+        await Task.WhenAll(rest.Select(static delivery => delivery.AcceptAsync(Token)));
+
+        Assert.Equal([(0, 150L), (1, 150L)], rest.Select(static delivery => (delivery.Record.Partition, delivery.Record.Offset)).Order());
+        await DrainedAsync(topic, group, partitions: 2);
     }
 
     [Fact]
