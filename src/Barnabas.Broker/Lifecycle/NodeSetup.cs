@@ -108,7 +108,6 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
 
         _ = AuthorizerSettings.Of(configuration);
         ConfigurationLog.WarnOfKeysWithoutEffect(logger, configuration);
-        ConfigurationLog.WarnOfGroupConflicts(logger, configuration);
         ConfigurationLog.WarnOfOpenControllerPort(logger, configuration);
         ConfigurationLog.WarnOfPausedCleanup(logger, configuration);
         if (OpenFileLimit.OfProcess < FewOpenFiles)

@@ -1,13 +1,9 @@
 using Barnabas.Broker.Configuration;
-using Barnabas.Broker.Groups.Shares;
 using Barnabas.Broker.Groups.Streams;
-using Barnabas.Broker.Tests.Sharing;
-using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Records;
 
 namespace Barnabas.Broker.Tests.Configuration;
 
-/// <summary>Settings of share and Streams groups that Apache Kafka refuses, and with which earlier releases started.</summary>
+/// <summary>Settings of share and Streams groups that Apache Kafka refuses.</summary>
 public sealed class GroupConfigurationRulesTests
 {
     [Theory]
@@ -17,35 +13,32 @@ public sealed class GroupConfigurationRulesTests
     [InlineData("group.share.min.session.timeout.ms=1\ngroup.share.session.timeout.ms=5000", "must be less than group.share.session.timeout.ms")]
     [InlineData("group.streams.heartbeat.interval.ms=100", "must be greater than or equal to group.streams.min.heartbeat.interval.ms")]
     [InlineData("group.streams.num.standby.replicas=3", "must be less than or equal to group.streams.max.standby.replicas")]
-    [InlineData("group.share.max.session.timeout.ms=1\ngroup.streams.max.session.timeout.ms=1", "; group.streams.max.session.timeout.ms must be")]
+    [InlineData("group.share.max.session.timeout.ms=1\ngroup.streams.max.session.timeout.ms=1", "group.streams.max.session.timeout.ms must be")]
     [InlineData("share.coordinator.state.topic.compression.codec=9", "9 is not the id of a codec")]
     [InlineData("share.coordinator.state.topic.compression.codec=-1", "-1 is not the id of a codec")]
-    public void They_cause_one_warning(string text, string message)
+    public void They_are_refused_in_the_file(string text, string message) =>
+        Assert.Contains(message, Assert.Throws<ConfigurationException>(() => Parse(text)).Message);
+
+    [Fact]
+    public void A_stored_value_that_is_out_of_bounds_loads_and_is_reported()
     {
-        LogLines log = new();
-        ConfigurationLog.WarnOfGroupConflicts(log, Parse(""));
-        ConfigurationLog.WarnOfGroupConflicts(log, Parse(text));
-        Assert.Contains(message, Assert.Single(log.Texts));
+        const string Key = "group.share.assignment.interval.ms";
+
+        BrokerConfiguration broker = Parse("").WithDynamic(new Dictionary<string, string> { [Key] = "20000" }, new Dictionary<string, string>());
+
+        Assert.Null(broker.ErrorOfStoredValues());
+        Assert.Equal("20000", broker.TextOf(Key));
+        Assert.StartsWith($"{Key} must be less than or equal to", Assert.Single(broker.Errors));
     }
 
     [Fact]
-    public void Groups_get_values_that_work()
+    public void A_group_whose_session_is_shorter_than_the_heartbeat_interval_gets_a_shorter_interval()
     {
-        BrokerConfiguration broker = Parse("""
-            group.share.session.timeout.ms=3000
-            group.streams.heartbeat.interval.ms=45000
-            group.streams.num.standby.replicas=3
-            share.coordinator.state.topic.compression.codec=9
-            """);
-        using SharingBench store = new();
+        BrokerConfiguration broker = Parse("group.streams.min.session.timeout.ms=3000");
 
-        var share = new BrokerShareGroupHost(new(broker), static () => MetadataImage.Empty, store).SettingsOf("mailers");
-        var streams = StreamsGroupConfiguration.Of(null, broker);
+        var streams = StreamsGroupConfiguration.Of(new Dictionary<string, string> { ["streams.session.timeout.ms"] = "3000" }, broker);
 
-        Assert.Equal((3000, 1000), (share.SessionTimeoutMs, share.HeartbeatIntervalMs));
-        Assert.Equal((45_000, 15_000, 2), (streams.SessionTimeoutMs, streams.HeartbeatIntervalMs, streams.StandbyReplicas));
-        Assert.Equal(CompressionCodec.None, GroupConfigurationRules.ShareStateCodec(broker));
-        Assert.Equal(CompressionCodec.Gzip, GroupConfigurationRules.ShareStateCodec(Parse("share.coordinator.state.topic.compression.codec=1")));
+        Assert.Equal((3000, 1000), (streams.SessionTimeoutMs, streams.HeartbeatIntervalMs));
     }
 
     private static BrokerConfiguration Parse(string text) => BrokerConfiguration.Parse(PropertiesReader.Parse($"node.id=1\n{text}"));

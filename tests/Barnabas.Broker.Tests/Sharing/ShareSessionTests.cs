@@ -72,7 +72,7 @@ public sealed class ShareSessionTests : IDisposable
     [Fact]
     public async Task At_the_limit_a_new_session_is_refused_after_its_wait_and_none_is_evicted()
     {
-        using var bench = new SharingBench(("group.share.max.share.sessions", "1"));
+        using var bench = new SharingBench(("group.share.max.share.sessions", "1"), ("group.share.max.size", "1"));
         var first = bench.Member("a");
         await first.FetchAsync();
         var refused = bench.Member("b").FetchAsync(waitMs: 500);

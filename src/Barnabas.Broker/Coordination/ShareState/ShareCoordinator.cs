@@ -7,6 +7,7 @@ using Barnabas.Coordination.ShareState;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Records;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
 using static Barnabas.Broker.Configuration.Definitions.SharingConfigs;
@@ -54,7 +55,7 @@ internal sealed partial class ShareCoordinator : HostedCoordinator<ShareStateSha
             {
                 LoadBufferSize = configuration.Get(ShareCoordinatorLoadBufferSize),
                 CommitTimeoutMs = (int)WriteTimeout.TotalMilliseconds,
-                Compression = GroupConfigurationRules.ShareStateCodec(configuration),
+                Compression = (CompressionCodec)configuration.Get(ShareCoordinatorStateTopicCompressionCodec),
                 RunElsewhere = _offload,
                 Loaded = metrics.OnLoaded,
                 Answers = threads,

@@ -24,14 +24,6 @@ internal static partial class ConfigurationLog
         }
     }
 
-    internal static void WarnOfGroupConflicts(ILogger logger, BrokerConfiguration configuration)
-    {
-        if (string.Join("; ", GroupConfigurationRules.Warnings(configuration)) is { Length: > 0 } conflicts)
-        {
-            GroupConflicts(logger, conflicts);
-        }
-    }
-
     internal static void WarnOfOpenControllerPort(ILogger logger, BrokerConfiguration configuration)
     {
         foreach (string listener in OpenControllerPorts.Of(configuration))
@@ -93,9 +85,6 @@ internal static partial class ConfigurationLog
         Message = "Retention and compaction are paused, as after a recovery of the quorum, so the disks fill. Check the retention and "
             + "the cleanup policy of the topics, and then delete the setting {Key}")]
     private static partial void CleanupPaused(ILogger logger, string key);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Correct these settings of share and Streams groups, which Apache Kafka would refuse: {Conflicts}")]
-    private static partial void GroupConflicts(ILogger logger, string conflicts);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "A dynamic value cannot be used on this node: {Error}")]
     private static partial void DynamicValueInvalid(ILogger logger, string error);

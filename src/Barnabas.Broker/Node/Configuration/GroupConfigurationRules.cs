@@ -41,6 +41,9 @@ internal static class GroupConfigurationRules
         (GroupStreamsMinTaskOffsetIntervalMs, GroupStreamsTaskOffsetIntervalMs),
     ];
 
+    private static readonly ConfigKey<int>[] Codecs =
+        [GroupCoordinatorConfigs.OffsetsTopicCompressionCodec, ShareCoordinatorStateTopicCompressionCodec];
+
     private static readonly string[] Assignors = ["uniform", "range"];
 
     /// <summary>Returns the short name of an assignor, which may be configured by the name of one of Kafka's own classes.</summary>
@@ -53,11 +56,19 @@ internal static class GroupConfigurationRules
 
     public static IEnumerable<string> Check(BrokerConfiguration configuration)
     {
-        var conflicts = Conflicts(
-            configuration,
-            ConsumerKeys,
-            GroupCoordinatorConfigs.GroupConsumerHeartbeatIntervalMs,
-            GroupCoordinatorConfigs.GroupConsumerSessionTimeoutMs);
+        string[] conflicts =
+        [
+            .. Conflicts(
+                configuration,
+                ConsumerKeys,
+                GroupCoordinatorConfigs.GroupConsumerHeartbeatIntervalMs,
+                GroupCoordinatorConfigs.GroupConsumerSessionTimeoutMs),
+            .. Conflicts(configuration, ShareKeys, GroupShareHeartbeatIntervalMs, GroupShareSessionTimeoutMs),
+            .. Conflicts(configuration, StreamsKeys, GroupStreamsHeartbeatIntervalMs, GroupStreamsSessionTimeoutMs),
+            .. from bound in OtherBounds
+               where configuration.Get(bound.Key) > configuration.Get(bound.Max)
+               select $"{bound.Key} must be less than or equal to {bound.Max}",
+        ];
         foreach (string conflict in conflicts)
         {
             yield return conflict;
@@ -78,38 +89,15 @@ internal static class GroupConfigurationRules
             yield return "Disabling the 'classic' protocol is not supported.";
         }
 
-        if (!Enum.IsDefined((CompressionCodec)Math.Clamp(configuration.OffsetsTopicCompressionCodec, byte.MinValue, byte.MaxValue)))
+        foreach (var key in Codecs)
         {
-            yield return $"offsets.topic.compression.codec: {configuration.OffsetsTopicCompressionCodec} is not the id of a codec";
+            int id = configuration.Get(key);
+            if (!Enum.GetValues<CompressionCodec>().Any(codec => (int)codec == id))
+            {
+                yield return $"{key}: {id} is not the id of a codec";
+            }
         }
     }
-
-    /// <summary>What Apache Kafka refuses among the keys of share and Streams groups. Earlier releases started with such values, so they only warn.</summary>
-    public static IEnumerable<string> Warnings(BrokerConfiguration configuration)
-    {
-        var ofShares = Conflicts(
-            configuration,
-            ShareKeys,
-            GroupShareHeartbeatIntervalMs,
-            GroupShareSessionTimeoutMs);
-        var ofStreams = Conflicts(
-            configuration,
-            StreamsKeys,
-            GroupStreamsHeartbeatIntervalMs,
-            GroupStreamsSessionTimeoutMs);
-        var others = OtherBounds.Where(bound => configuration.Get(bound.Key) > configuration.Get(bound.Max))
-            .Select(static bound => $"{bound.Key} must be less than or equal to {bound.Max}");
-        var codec = ShareCoordinatorStateTopicCompressionCodec;
-        int id = configuration.Get(codec);
-        string[] ofCodec = (int)ShareStateCodec(configuration) == id ? [] : [$"{codec}: {id} is not the id of a codec"];
-        return ofShares.Concat(ofStreams).Concat(others).Concat(ofCodec);
-    }
-
-    /// <summary>An unknown id means no compression.</summary>
-    public static CompressionCodec ShareStateCodec(BrokerConfiguration configuration) =>
-        Enum.GetValues<CompressionCodec>().FirstOrDefault(
-            codec => (int)codec == configuration.Get(ShareCoordinatorStateTopicCompressionCodec),
-            CompressionCodec.None);
 
     /// <summary>Shortens an interval with which every session would end before the next heartbeat.</summary>
     public static int HeartbeatIntervalWithin(int sessionTimeoutMs, int intervalMs) =>
