@@ -3,21 +3,12 @@
 // Uses a topic as a work queue: sends five jobs, and lets three workers of a share group settle them. Job 2 fails once, and job 4 is rejected.
 //     dotnet run samples/WorkQueue.cs [localhost:9092] [jobs] [workers]
 
-using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Sharing;
 
 string servers = args.ElementAtOrDefault(0) ?? "localhost:9092";
 string topic = args.ElementAtOrDefault(1) ?? "jobs";
 string group = args.ElementAtOrDefault(2) ?? "workers";
-
-// A new share group starts at the end of a topic, unless the brokers are told otherwise.
-await using var admin = new AdminClient(new() { BootstrapServers = servers });
-(await admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
-{
-    [ConfigResource.Group(group)] = [ConfigAlteration.Set("share.auto.offset.reset", "earliest")],
-})).EnsureSuccess();
 
 await using var producer = new KafkaProducer<string?, string>(new() { BootstrapServers = servers });
 await Task.WhenAll(Enumerable.Range(1, 5).Select(job => producer.SendAsync(new(topic, null, $"job {job}"))));

@@ -63,8 +63,8 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
                 options => WithProtocol(Connect(options)) with { GroupId = "export", MaxPollRecords = 10 })
             .PauseOn<SocketException>()
             .HandleBatches<Exporter>();
-        AddQueue(services, new QueueServiceOptions { Name = "workers", Topics = ["jobs"], DeadLetters = true, DeadLetterAfter = 2 });
-        AddQueue(services, new QueueServiceOptions { Name = "mailers", Topics = ["mails"], Concurrency = 2 });
+        AddQueue(services, new QueueServiceOptions { Name = "workers", Topics = ["jobs"], DeadLetterAfter = 2 });
+        AddQueue(services, new QueueServiceOptions { Name = "mailers", Topics = ["mails"], Concurrency = 2, DeadLetters = false });
         _host = builder.Build();
         await _host.StartAsync();
         return this;

@@ -1,4 +1,5 @@
 using Barnabas.Client;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Records;
 using Barnabas.Testing;
@@ -35,6 +36,7 @@ internal sealed class Scenario(World world)
                 Step.Interrupt => InterruptAsync,
                 Step.Outage => OutageAsync,
                 Step.Crash => CrashAsync,
+                Step.Hold => HoldAsync,
                 Step.Drop => () => world.SendAsync("mails", 1, Behaviour.Crashes),
                 _ => ShareAsync,
             });
@@ -67,8 +69,10 @@ internal sealed class Scenario(World world)
         await Kafka.CreateTopicAsync("jobs");
         var audit = new NewTopic("audit") { Assignments = _keepsLeader ? [[1, 3], [1, 2]] : [[3], [1]] };
         (await Kafka.Admin.CreateTopicsAsync([audit])).EnsureSuccess();
-        await Kafka.ConfigureGroupAsync("workers", ("share.auto.offset.reset", "earliest"));
-        await Kafka.ConfigureGroupAsync("mailers", ("share.delivery.count.limit", "2"));
+        await Kafka.ConfigureGroupAsync("mailers", ("share.delivery.count.limit", "2"), ("share.auto.offset.reset", "latest"));
+
+        // These jobs are older than their queue's group.
+        await world.SendAsync("jobs", Some());
         await world.StartInstancesAsync(_instances);
         foreach (string group in Ledger.GroupsOf("orders"))
         {
@@ -78,7 +82,7 @@ internal sealed class Scenario(World world)
                     : $"{group} has not begun to read");
         }
 
-        // This queue's topic is younger than its members, so its first jobs count without share.auto.offset.reset.
+        // This queue's topic is younger than its members, so its first jobs count although the group starts at the end.
         await world.UntilAsync(async () =>
             (await Kafka.Admin.DescribeShareGroupsAsync(["mailers"]))["mailers"] is { IsSuccess: true } mailers && mailers.Value.Members.Any()
                 ? null
@@ -234,6 +238,27 @@ internal sealed class Scenario(World world)
         await world.SendAsync("orders", 1, Behaviour.CrashesOnce);
         await world.AccountedForAsync();
         await world.SendAsync("jobs", 1, Behaviour.Crashes);
+    }
+
+    /// <summary>A job has crashed its way to its last delivery, and its dead letter is refused through several more crashes.</summary>
+    private async Task HoldAsync()
+    {
+        await world.AccountedForAsync();
+        await LimitAsync(100);
+        await world.SendAsync("jobs", 1, Behaviour.Crashes);
+        for (int crash = 0; crash < 2; crash++)
+        {
+            await world.DegradedAsync("cannot write to jobs.workers.dead-letter");
+            await Task.WhenAll(world.Instances.Select(static instance => instance.KillAsync()));
+        }
+
+        await LimitAsync(1_000_000);
+
+        async Task LimitAsync(int bytes) => (await Kafka.Admin.IncrementalAlterConfigsAsync(
+            new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
+            {
+                [ConfigResource.Topic("jobs.workers.dead-letter")] = [ConfigAlteration.Set("max.message.bytes", $"{bytes}")],
+            })).EnsureSuccess();
     }
 
     /// <summary>Every instance has to get jobs, although their topic has only one partition.</summary>

@@ -13,6 +13,7 @@ internal enum Step
     Interrupt,
     Outage,
     Crash,
+    Hold,
     Drop,
     Share,
 }

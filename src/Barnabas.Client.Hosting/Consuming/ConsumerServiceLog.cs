@@ -64,8 +64,11 @@ internal static partial class ConsumerServiceLog
     [LoggerMessage(19, LogLevel.Warning, "The {Setting} of {Topic} cannot be read, so its retry and dead-letter topics get the broker's default: {Reason}")]
     public static partial void ReplicationUnknown(ILogger logger, string setting, string topic, string reason);
 
-    [LoggerMessage(20, LogLevel.Warning, "The topic {Topic} cannot be replicated like its source topic, so it gets the broker's defaults: {Reason}")]
+    [LoggerMessage(20, LogLevel.Warning, "The topic {Topic} cannot be replicated like its source topic, so it gets the broker's default replication: {Reason}")]
     public static partial void ReplicationRefused(ILogger logger, string topic, string reason);
+
+    [LoggerMessage(70, LogLevel.Warning, "The topic {Topic} was refused, and is tried without the retention of its source topic: {Reason}")]
+    public static partial void RetentionRefused(ILogger logger, string topic, string reason);
 
     [LoggerMessage(21, LogLevel.Warning, "Attempt {Attempt} to handle {Partition}@{Offset} failed. It is released in {Pause}.")]
     public static partial void RecordReleased(ILogger logger, Exception failure, int attempt, TopicPartition partition, long offset, TimeSpan pause);
@@ -88,9 +91,6 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(52, LogLevel.Warning, "{Option} does not apply, because {Reason}.")]
     public static partial void WithoutEffect(ILogger logger, string option, string reason);
-
-    [LoggerMessage(25, LogLevel.Information, "DeadLetterAfter cannot be checked against the share.delivery.count.limit of share group {Group}: {Reason}")]
-    public static partial void DeliveryLimitUnknown(ILogger logger, string group, string reason);
 
     [LoggerMessage(26, LogLevel.Warning, "An interceptor returned other records for a repeated batch, so the handler gets the same {Count} objects as before.")]
     public static partial void NotReadAgain(ILogger logger, int count);

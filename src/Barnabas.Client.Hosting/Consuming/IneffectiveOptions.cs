@@ -31,7 +31,7 @@ internal sealed class IneffectiveOptions(IConfiguration? section, ILogger logger
     {
         ReportBackoff(queue.RetryPause, queue.RetryPauseMax);
         Warn(
-            !queue.DeadLetters && queue.DeadLetterAfter != new QueueServiceOptions().DeadLetterAfter,
+            queue is { DeadLetters: false, DeadLetterAfter: not null },
             nameof(queue.DeadLetterAfter),
             "DeadLetters is off, so the group's share.delivery.count.limit decides");
         Warn(queue.Prefetch > consumer.MaxPollRecords, nameof(queue.Prefetch), "max.poll.records is lower, and limits it");

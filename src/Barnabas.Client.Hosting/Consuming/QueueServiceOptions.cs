@@ -31,8 +31,8 @@ public sealed record QueueServiceOptions
 
     /// <summary>
     /// How many more records a fetch acquires, within <c>max.poll.records</c>. Apache Kafka sends a whole batch with
-    /// each fetch, so this saves bandwidth there. Other instances cannot take these records, and a stop or a crash
-    /// outside a pause costs each of them a delivery.
+    /// each fetch, so this saves bandwidth there. Other instances cannot take these records, and a crash outside
+    /// a pause costs each of them a delivery. On Apache Kafka, a stop does too.
     /// </summary>
     public int Prefetch { get; init; }
 
@@ -64,14 +64,15 @@ public sealed record QueueServiceOptions
     public TimeSpan RetryPauseMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether a failure is worth another delivery; if null, every failure is. If not, the record is rejected, or moves to the <see cref="DeadLetters"/>. A
+    /// Whether a failure is worth another delivery; if null, every failure is. If not, the record moves to the <see cref="DeadLetters"/>, or is rejected without them. A
     /// record that cannot be deserialized fails with a <see cref="RecordDeserializationException"/>.
     /// </summary>
     public Func<Exception, bool>? RetryIf { get; init; }
 
     /// <summary>
     /// Whether the service itself moves a record that keeps failing to <c>{topic}.{group}.dead-letter</c>, with the headers of a hosted consumer, and reads
-    /// <c>{topic}.{group}.redrive</c>. Otherwise the group's settings decide what happens to such a record.
+    /// <c>{topic}.{group}.redrive</c>. By default it does, unless the group names a dead-letter topic for the brokers. With false, the brokers drop such a
+    /// record if the group names none.
     /// </summary>
     /// <remarks>
     /// <para>
@@ -83,22 +84,24 @@ public sealed record QueueServiceOptions
     /// second member, so that every instance gets jobs.
     /// </para>
     /// </remarks>
-    public bool DeadLetters { get; init; }
+    public bool? DeadLetters { get; init; }
 
-    /// <summary>The delivery whose failure moves a record to the <see cref="DeadLetters"/>; 4 by default.</summary>
+    /// <summary>
+    /// The delivery whose failure moves a record to the <see cref="DeadLetters"/>. The default is one less than the group's
+    /// <c>share.delivery.count.limit</c>, and so usually 4.
+    /// </summary>
     /// <remarks>
     /// <para>
-    /// Keep it below the group's <c>share.delivery.count.limit</c>, 5 by default, because a record that has crashed the
-    /// service is moved at the group's last delivery, without running the handler. Until then only a failure moves a
-    /// record, and a stop or a lost lock does not.
+    /// A record that has crashed the service is moved at the group's last delivery, without running the handler. Until then
+    /// only a failure moves a record, and a stop or a lost lock does not. Apache Kafka delivers nothing beyond the limit, so
+    /// keep this value below the limit there.
     /// </para>
     /// <para>
-    /// If the limit is lower when the service starts, the service uses the limit and logs a warning. That check needs
-    /// the ACL DescribeConfigs on the group. If the brokers do not tell the limit, every delivery after this one counts
-    /// as the last.
+    /// If the limit is lower than this value, the service uses the limit. Apache Kafka tells the limit only with the ACL
+    /// DescribeConfigs on the group. Without a known limit, the default is 4, and every later delivery counts as the last.
     /// </para>
     /// </remarks>
-    public int DeadLetterAfter { get; init; } = 4;
+    public int? DeadLetterAfter { get; init; }
 
     /// <summary>How long work may wait without progress. Tests shorten it.</summary>
     internal TimeSpan StallTime { get; init; } = Waits.MaxQuietTime;

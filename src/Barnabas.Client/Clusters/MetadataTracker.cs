@@ -96,10 +96,13 @@ internal sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allow
         string[] awaited = IsDeclared is null ? [] : [.. _topics.Where(topic => IsDeclared(topic) && IsMissing(topic))];
         _awaitsDeclared = awaited.Length > 0 && !(_awaitsDeclared && _topics.Except(awaited).Any(IsMissing));
         IEnumerable<string> names = _awaitsDeclared || awaited.Length == 0 ? _topics : _topics.Except(awaited);
+
+        // A declared topic may have been deleted since the last response.
+        bool hasOthers = IsDeclared is null || !_topics.All(IsDeclared);
         return new()
         {
             Topics = _wantsAll ? null : [.. names.Where(static name => name.Length <= MaxRequestedName).Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name })],
-            AllowAutoTopicCreation = allowAutoCreation && !_awaitsDeclared,
+            AllowAutoTopicCreation = allowAutoCreation && hasOthers && !_awaitsDeclared,
         };
 
         bool IsMissing(string topic) => View.FindTopic(topic) is not { Error: ErrorCode.None };

@@ -145,6 +145,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
     /// Sends the remaining settlements, releases every record that is not settled, and leaves the group. Failures are logged: call <see cref="CommitAsync"/>
     /// first to have them thrown. May be called twice.
     /// </summary>
+    /// <remarks>Closing accepts nothing by itself. On Barnabas, acquired records that were never handed out lose no delivery.</remarks>
     /// <param name="cancellation">Ends the wait for the brokers, which lasts 30 seconds at most. The consumer is closed all the same.</param>
     public Task CloseAsync(CancellationToken cancellation = default)
     {

@@ -331,7 +331,9 @@ internal sealed class SharePartition
         }
     }
 
-    private RecordState AfterRelease(in RecordRange range) => range.DeliveryCount >= Settings.DeliveryLimit ? GiveUp(range) : RecordState.Available;
+    /// <summary>Gives up at the delivery limit, unless the holder writes its own dead letters. Such a member needs the record once more for that.</summary>
+    private RecordState AfterRelease(in RecordRange range) =>
+        range.DeliveryCount >= Settings.DeliveryLimit && !range.Holder!.WritesDeadLetters ? GiveUp(range) : RecordState.Available;
 
     /// <summary>An outage is not the records' fault, so the delivery to a paused member does not count.</summary>
     private void TakeAway(ref RecordRange range)

@@ -1,20 +1,22 @@
 namespace Barnabas.Protocol.Wire;
 
 /// <summary>
-/// A tagged field of ShareFetch and ShareAcknowledge, in which a member says whether it waits for the end of an outage.
-/// A broker that does not count the deliveries of such a member repeats it in ShareFetch. Apache Kafka ignores it.
+/// A tagged field of ShareFetch and ShareAcknowledge. Its first byte says whether the member waits for the end of an outage, and an
+/// optional second byte whether the member writes its own dead letters. A broker repeats in ShareFetch the bytes that it acts on.
+/// Apache Kafka ignores the field.
 /// </summary>
 internal static class SharePauseField
 {
-    private static readonly byte[] Paused = [1], Running = [0];
+    private static readonly byte[] Paused = [1, 1], Running = [0, 1];
 
     /// <summary>Null leaves the field out.</summary>
-    public static List<RawTaggedField>? Of(bool? isPaused) =>
-        isPaused is { } value ? [new RawTaggedField(ExtensionTags.SharePause, value ? Paused : Running)] : null;
+    public static List<RawTaggedField>? Of(bool? isPaused, bool writesDeadLetters) => isPaused is { } value
+        ? [new RawTaggedField(ExtensionTags.SharePause, (value ? Paused : Running).AsMemory(0, writesDeadLetters ? 2 : 1))]
+        : null;
 
-    /// <summary>Null if the field is missing.</summary>
-    public static bool? In(List<RawTaggedField>? fields) =>
+    /// <summary><c>IsPaused</c> is null if the field is missing.</summary>
+    public static (bool? IsPaused, bool WritesDeadLetters) In(List<RawTaggedField>? fields) =>
         fields?.Find(static field => field.Tag == ExtensionTags.SharePause) is { Tag: ExtensionTags.SharePause } found
-            ? found.Data.Span is [1, ..]
-            : null;
+            ? (found.Data.Span is [1, ..], found.Data.Span is [_, 1, ..])
+            : (null, false);
 }

@@ -210,8 +210,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Changes the settings of a group, which need not exist yet. Every running broker knows them once this completes. A share group skips the records that
-    /// precede its first fetch, unless it has <c>("share.auto.offset.reset", "earliest")</c>.
+    /// Changes the settings of a group, which need not exist yet. Every running broker knows them once this completes.
     /// </summary>
     /// <exception cref="Barnabas.Client.Errors.KafkaException">The broker refuses a setting.</exception>
     public Task ConfigureGroupAsync(string group, params (string Key, string Value)[] configuration) => _watch.ConfigureGroupAsync(group, configuration, Views);

@@ -11,6 +11,10 @@ public sealed class ConfigTableTests
         [ConfigUpdateMode.ClusterWide] = "cluster-wide",
     };
 
+    /// <summary>With Apache Kafka's defaults, a queue skips waiting jobs and runs aborted ones.</summary>
+    private static readonly Dictionary<string, string> ShareDefaults =
+        new() { ["share.auto.offset.reset"] = "earliest", ["share.isolation.level"] = "read_committed" };
+
     /// <summary>Apache Kafka's authorizer reads these itself.</summary>
     private static readonly string[] OfAuthorizer = ["super.users", "allow.everyone.if.no.acl.found"];
 
@@ -37,7 +41,7 @@ public sealed class ConfigTableTests
             }
 
             Compare("type", expected.Type, actual.Type.ToString().ToLowerInvariant());
-            Compare("default", expected.Default, actual.DefaultText);
+            Compare("default", ShareDefaults.GetValueOrDefault(expected.Name) ?? expected.Default, actual.DefaultText);
             Compare("valid", expected.Valid, actual.Allowed);
             Compare("importance", expected.Importance, actual.Importance.ToString().ToLowerInvariant());
             Compare("required", expected.Required, actual.IsRequired);

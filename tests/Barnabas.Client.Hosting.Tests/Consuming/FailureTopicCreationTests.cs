@@ -27,8 +27,57 @@ public sealed class FailureTopicCreationTests
         foreach (string kind in new[] { "retry-1", "redrive", "dead-letter" })
         {
             Assert.Equal((2, "2"), await ReplicationAsync(kafka, $"orders.billing.{kind}"));
-            Assert.Equal((1, "1"), await ReplicationAsync(kafka, $"missing.billing.{kind}"));
         }
+
+        Assert.Equal((1, "1"), await ReplicationAsync(kafka, "missing.billing.retry-1"));
+        Assert.Equal((1, "1"), await ReplicationAsync(kafka, "missing.billing.redrive"));
+    }
+
+    [Theory]
+    [InlineData("log.retention.ms=604800000", "retention.ms=-1", "retention.ms=-1")]
+    [InlineData("log.retention.ms=3600000", "retention.ms=7200000", "retention.ms=7200000")]
+    [InlineData("log.retention.ms=7200000", "retention.ms=3600000", "retention.ms=7200000")]
+    [InlineData("log.retention.ms=604800000", "cleanup.policy=compact", "retention.ms=-1")]
+    [InlineData("log.retention.bytes=1000000", "retention.bytes=-1", "retention.bytes=-1")]
+    [InlineData("log.cleanup.policy=compact", "segment.ms=3600000", "cleanup.policy=delete")]
+    public async Task The_topics_keep_their_records_at_least_as_long_as_their_source(string ofBroker, string ofSource, string expected)
+    {
+        await using var kafka = await KafkaCluster.StartAsync(Pair(ofBroker));
+        await kafka.CreateTopicAsync("orders", 1, Pair(ofSource));
+        await kafka.FillAsync("orders", 1);
+        await using var service = new Instance(kafka, "billing");
+        await service.StartAsync(
+            Instance.Reading("orders") with { RetryTopicDelays = [TimeSpan.Zero], DeadLetters = true }, static (_, _) => Task.CompletedTask);
+        await kafka.CommittedIsAsync("billing", "orders", 1);
+
+        var (key, value) = Pair(expected);
+        foreach (string kind in new[] { "retry-1", "redrive", "dead-letter" })
+        {
+            Assert.Equal(value, await SettingAsync(kafka, $"orders.billing.{kind}", key));
+        }
+
+        static (string Key, string Value) Pair(string setting) => (setting.Split('=')[0], setting.Split('=')[1]);
+    }
+
+    [Fact]
+    public async Task The_dead_letter_topic_follows_a_source_that_is_younger_than_the_service_also_after_a_deletion()
+    {
+        const string Letters = "orders.billing.dead-letter";
+        await using var kafka = await KafkaCluster.StartAsync(("log.retention.ms", "604800000"), ("auto.create.topics.enable", "true"));
+        await using var service = new Instance(kafka, "billing");
+        await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+        await ReplicationAsync(kafka, "orders.billing.redrive");
+
+        await kafka.CreateTopicAsync("orders", 1, ("retention.ms", "-1"));
+        await kafka.FillAsync("orders", 1);
+        await kafka.CommittedIsAsync("billing", "orders", 1);
+        Assert.Equal("-1", await SettingAsync(kafka, Letters, "retention.ms"));
+
+        (await kafka.Admin.DeleteTopicsAsync([Letters])).EnsureSuccess();
+        await Poll.UntilAsync("the topic is gone", Cluster.Bound, async () => (await kafka.Admin.ListTopicsAsync()).All(static topic => topic.Name != Letters));
+        await kafka.FillAsync("orders", 1, first: 1);
+        await kafka.CommittedIsAsync("billing", "orders", 2);
+        Assert.Equal("-1", await SettingAsync(kafka, Letters, "retention.ms"));
     }
 
     [Fact]
@@ -88,6 +137,9 @@ public sealed class FailureTopicCreationTests
         await kafka.CommittedIsAsync("billing", "orders", 2);
         Assert.Equal("1", Assert.Single(await kafka.ReadAsync<string>(Letters, 1)).Value);
     }
+
+    private static async Task<string?> SettingAsync(KafkaCluster kafka, string topic, string key) =>
+        (await kafka.Admin.DescribeConfigsAsync([ConfigResource.Topic(topic)])).Values.Single().Value.Find(key)?.Value;
 
     /// <summary>Waits until the topic exists.</summary>
     private static async Task<(int Replicas, string? MinInSync)> ReplicationAsync(KafkaCluster kafka, string topic)

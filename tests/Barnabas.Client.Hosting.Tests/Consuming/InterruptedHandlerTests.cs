@@ -147,7 +147,7 @@ public sealed class InterruptedHandlerTests(Cluster cluster)
         await _kafka.FillAsync(topic, 1);
         await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "2"), ("share.auto.offset.reset", "earliest"));
         await using var service = await StartQueueAsync(
-            new QueueServiceOptions { Topics = [topic], RetryPause = TimeSpan.Zero },
+            new QueueServiceOptions { Topics = [topic], DeadLetters = false, RetryPause = TimeSpan.Zero },
             static (_, record) => record.DeliveryCount == 1 ? throw new FormatException() : throw new IOException("down"));
 
         await service.LogsAsync("A dependency is down");
@@ -164,7 +164,7 @@ public sealed class InterruptedHandlerTests(Cluster cluster)
         await _kafka.FillAsync(topic, 1);
         await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "2"), ("share.auto.offset.reset", "earliest"));
         await using var service = await StartQueueAsync(
-            new QueueServiceOptions { Topics = [topic], Concurrency = 2, RetryPause = TimeSpan.Zero },
+            new QueueServiceOptions { Topics = [topic], Concurrency = 2, DeadLetters = false, RetryPause = TimeSpan.Zero },
             static (_, record) => record.Offset == 0 ? throw new IOException("down") : throw new FormatException());
         await service.LogsAsync("A dependency is down");
 

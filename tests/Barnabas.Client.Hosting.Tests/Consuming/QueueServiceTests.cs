@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Clusters;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
@@ -36,7 +37,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         await FillAsync(3);
 
         await StartAsync(
-            new() { RetryIf = static failure => failure is IOException },
+            new() { DeadLetters = false, RetryIf = static failure => failure is IOException },
             static (record, _) => (record.Number(), record.DeliveryCount) switch
             {
                 (1, < 3) => throw new IOException("down"),
@@ -85,7 +86,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         proceed.SetResult();
         await stopped.WaitAsync(Cluster.Bound);
 
-        Assert.Equal(2 - _attempts.Count, (await _kafka.Admin.ListShareGroupOffsetsAsync(_group)).EnsureSuccess().Single().Value!.Lag);
+        Assert.Equal(2 - _attempts.Count, (await _kafka.Admin.ListShareGroupOffsetsAsync(_group)).EnsureSuccess()[new(_topic, 0)]!.Lag);
         Assert.Empty((await _kafka.Admin.DescribeShareGroupsAsync([_group]))[_group].EnsureSuccess().Members);
     }
 
@@ -306,10 +307,45 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         await FillAsync(1);
         await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "2"));
 
-        await StartAsync(new() { DeadLetters = true }, static (_, _) => throw new IOException("down"));
+        await StartAsync(new() { DeadLetterAfter = 4 }, static (_, _) => throw new IOException("down"));
 
         await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
         Assert.Equal("2", Assert.Single(await _kafka.ReadAsync<string>($"{_topic}.{_group}.dead-letter", 1)).Headers.GetText("barnabas-attempts"));
+    }
+
+    [Theory]
+    [InlineData(null, 4)]
+    [InlineData("8", 7)]
+    public async Task By_default_a_job_that_keeps_failing_becomes_a_dead_letter_before_its_last_delivery(string? limit, int attempts)
+    {
+        await FillAsync(1);
+        if (limit is not null)
+        {
+            await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", limit));
+        }
+
+        await StartAsync(new(), static (_, _) => throw new IOException("down"));
+
+        await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
+        Assert.Equal(attempts, _attempts.Count);
+        Assert.Equal("0", Assert.Single(await _kafka.ReadAsync<string>($"{_topic}.{_group}.dead-letter", 1)).Value);
+    }
+
+    [Fact]
+    public async Task By_default_a_group_that_names_a_dead_letter_topic_keeps_using_it()
+    {
+        await using KafkaCluster kafka = await StartQuickClusterAsync();
+        (await kafka.Admin.UpdateFeaturesAsync(new Dictionary<string, FeatureUpdate> { ["share.version"] = new(2) })).EnsureSuccess();
+        await kafka.CreateTopicAsync("dlq.jobs", 1, ("errors.deadletterqueue.group.enable", "true"));
+        await kafka.ConfigureGroupAsync(_group, ("errors.deadletterqueue.topic.name", "dlq.jobs"));
+        await FillAsync(1);
+
+        await StartAsync(new(), static (_, _) => throw new IOException("down"));
+
+        Assert.Single(await kafka.ReadAsync<string>("dlq.jobs", 1));
+        Assert.Equal(5, _attempts.Count);
+        Assert.DoesNotContain(await kafka.Admin.ListTopicsAsync(), static topic => topic.Name.EndsWith("dead-letter", StringComparison.Ordinal));
+        await _host!.StopAsync();
     }
 
     [Fact]
@@ -411,7 +447,7 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     {
         await FillAsync(1);
         await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "3"));
-        await StartAsync(new(), static (_, _) => throw new IOException("down"));
+        await StartAsync(new() { DeadLetters = false }, static (_, _) => throw new IOException("down"));
         await _kafka.QueueDrainedAsync(_group, _topic, Cluster.Bound);
 
         Assert.Equal(2, _log.Log.Count(static line => line.Contains("It is released")));
@@ -522,7 +558,6 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     private async Task FillAsync(int records)
     {
         await _kafka.CreateTopicAsync(_topic = cluster.NewName("jobs"));
-        await _kafka.ConfigureGroupAsync(_group, ("share.auto.offset.reset", "earliest"));
         await _kafka.FillAsync(_topic, records);
     }
 

@@ -58,7 +58,7 @@ public sealed class ServiceStartTests(Cluster cluster)
     [Theory]
     [InlineData(false, "Skipped 3 records")]
     [InlineData(true, "It skips the 3 jobs there")]
-    public async Task A_queue_gets_the_jobs_after_its_start_and_reports_the_older_ones(bool groupExists, string warning)
+    public async Task With_latest_a_queue_gets_the_jobs_after_its_start_and_reports_the_older_ones(bool groupExists, string warning)
     {
         string topic = await cluster.NewTopicAsync();
         await _kafka.FillAsync(topic, 3);
@@ -69,7 +69,7 @@ public sealed class ServiceStartTests(Cluster cluster)
                 (await _kafka.Admin.AlterShareGroupOffsetsAsync(_group, other)).AllSucceeded);
         }
 
-        await using var service = new Instance(_kafka, _group) { Reset = null };
+        await using var service = new Instance(_kafka, _group) { Reset = AutoOffsetReset.Latest };
         await service.StartAsync(ServiceKind.Queue, topic, (record, _) => _ledger.Add(service, record));
         await _kafka.FillAsync(topic, 2, first: 3);
         await _ledger.HasAsync(2);
@@ -131,7 +131,7 @@ public sealed class ServiceStartTests(Cluster cluster)
     {
         string topic = await cluster.NewTopicAsync();
         ConsumerServiceOptions consumer = new() { Topics = [topic], RetryIf = static _ => true, RetryPause = TimeSpan.FromHours(1) };
-        QueueServiceOptions queue = new() { Topics = [topic], DeadLetterAfter = 2, Prefetch = 1000 };
+        QueueServiceOptions queue = new() { Topics = [topic], DeadLetters = false, DeadLetterAfter = 2, Prefetch = 1000 };
         await using var app = await new Instance(_kafka, _group).StartAsync(services =>
         {
             services.AddKafkaConsumerService<string, string>(consumer, options => options with { GroupId = _group, EnableAutoCommit = true })

@@ -26,6 +26,37 @@ public sealed class SharePartitionTests
     }
 
     [Theory]
+    [InlineData("expires")]
+    [InlineData("leaves")]
+    [InlineData("releases")]
+    public void A_member_that_writes_its_own_dead_letters_gets_a_record_beyond_the_limit(string loss)
+    {
+        var partition = new SharePartition(0, [new(0, 0, 0, 4)], new() { DeliveryLimit = 5 });
+        var service = new LockHolder("b") { WritesDeadLetters = true };
+        Assert.Equal([new(0, 0, 5)], partition.Acquire(service, 0, [new(0, 0)], 1, roundsUp: false, 0));
+
+        switch (loss)
+        {
+            case "expires":
+                partition.Advance(partition.NextDueMs);
+                break;
+            case "leaves":
+                partition.ReleaseAll(service, 0);
+                break;
+            default:
+                Assert.Null(partition.Acknowledge(service, [new(0, 0, AcknowledgeType.Release)], 0, out _));
+                break;
+        }
+
+        Assert.Equal([new StateBatch(0, 0, 0, 5)], partition.BeginWrite(1, 1).Batches);
+        partition.EndWrite(isCommitted: true, 0);
+        Assert.Null(partition.TakeDropped());
+
+        var loaded = new SharePartition(0, [new(0, 0, 0, 5)], new() { DeliveryLimit = 5 });
+        Assert.All([partition, loaded], state => Assert.Equal([new(0, 0, 6)], state.Acquire(service, 0, [new(0, 0)], 1, roundsUp: false, 0)));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_last_delivery_that_a_paused_member_loses_does_not_count(bool expires)

@@ -34,6 +34,10 @@ internal static partial class AllowedDifferences
         (Field("ErrorMessage|BatchIndexErrorMessage"), OnlyWhetherThere),
         (Field("Documentation"), OnlyWhetherThere),
 
+        // Our defaults of share groups count as Kafka's, with which a queue skips waiting jobs and runs aborted ones.
+        (new Regex(@"\.Configs\[share\.auto\.offset\.reset\](\.Synonyms\[.*\])?\.Value$"), static value => value.Replace("earliest", "latest")),
+        (new Regex(@"\.Configs\[share\.isolation\.level\](\.Synonyms\[.*\])?\.Value$"), static value => value.Replace("_committed", "_uncommitted")),
+
         // Addresses and directories in the configuration.
         (new Regex(@"\.Configs\[(listeners|advertised\.listeners|controller\.quorum\.voters|log\.dirs?|metadata\.log\.dir)\](\.Synonyms\[.*\])?\.Value$"), OnlyWhetherThere),
     ];

@@ -126,10 +126,57 @@ public sealed class QueueTests
         async Task<long?> LagAsync() => (await kafka.Admin.ListShareGroupOffsetsAsync("workers")).EnsureSuccess().Single().Value!.Lag;
     }
 
+    [Fact]
+    public async Task A_new_group_gets_the_waiting_jobs_without_the_aborted_ones()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("jobs");
+        await using (var producer = kafka.CreateProducer<string?, string>(new() { TransactionalId = "writer" }))
+        {
+            await producer.InitTransactionsAsync();
+            foreach (string job in (string[])["aborted", "committed"])
+            {
+                producer.BeginTransaction();
+                await producer.SendAsync(new("jobs", null, job));
+                await (job == "aborted" ? producer.AbortTransactionAsync() : producer.CommitTransactionAsync());
+            }
+        }
+
+        await using var worker = kafka.CreateShareConsumer<string?, string>("workers");
+        worker.Subscribe(["jobs"]);
+
+        Assert.Equal("committed", Assert.Single(await worker.PollAsync(Bound)).Value);
+    }
+
+    [Fact]
+    public async Task Disposal_after_a_failure_accepts_nothing_and_counts_no_delivery_of_unseen_jobs()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("jobs");
+        await using var producer = kafka.CreateProducer<string?, string>();
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(job => producer.SendAsync(new("jobs", null, $"job {job}"))));
+
+        await Assert.ThrowsAsync<IOException>(async () =>
+        {
+            await using var failing = kafka.CreateShareConsumer<string?, string>("workers");
+            failing.Subscribe(["jobs"]);
+            using var bound = new CancellationTokenSource(Bound);
+            await foreach (var delivery in failing.ReadAllAsync(bound.Token))
+            {
+                (delivery.Value == "job 1" ? throw new IOException("down") : delivery).Accept();
+            }
+        });
+
+        await using var next = kafka.CreateShareConsumer<string?, string>("workers");
+        next.Subscribe(["jobs"]);
+        using var limit = new CancellationTokenSource(Bound);
+        var rest = await next.ReadAllAsync(limit.Token).Take(3).ToListAsync(limit.Token);
+        Assert.Equal([("job 1", 2), ("job 2", 1), ("job 3", 1)], rest.Select(static job => (job.Value, job.DeliveryCount)).Order());
+    }
+
     private static async Task FillAsync(KafkaCluster kafka, int partitions)
     {
         await kafka.CreateTopicAsync("jobs", partitions);
-        await kafka.ConfigureGroupAsync("workers", ("share.auto.offset.reset", "earliest"));
         await using var producer = kafka.CreateProducer<string?, string>();
         await Task.WhenAll(Enumerable.Range(0, partitions).Select(partition => producer.SendAsync(new("jobs", partition, null, null, $"job {partition}"))));
     }

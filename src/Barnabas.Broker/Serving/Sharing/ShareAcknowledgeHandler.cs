@@ -30,7 +30,9 @@ internal sealed class ShareAcknowledgeHandler(ShareSessions sessions, SharingCon
         }
 
         var acknowledgements = new RequestAcknowledgements(request);
-        session!.Holder.IsPaused = SharePauseField.In(request.UnknownTaggedFields) == true;
+        var (isPaused, writesDeadLetters) = SharePauseField.In(request.UnknownTaggedFields);
+        session!.Holder.IsPaused = isPaused == true;
+        session.Holder.WritesDeadLetters = writesDeadLetters;
         context.ReleaseBody();
         acknowledgements.Begin(context, session!, sharing);
         if (request.ShareSessionEpoch == ShareSessions.FinalEpoch)

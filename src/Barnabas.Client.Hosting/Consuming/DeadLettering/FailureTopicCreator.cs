@@ -3,6 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
 
@@ -10,7 +11,7 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 
 /// <summary>
 /// Creates the retry, redrive and dead-letter topics. A record that moves there is committed in its source topic, so they are replicated like that one.
-/// They also take its largest records.
+/// They also take its largest records, and keep records at least as long.
 /// </summary>
 internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topics, IReadOnlyList<string> names, ILogger logger)
 {
@@ -23,35 +24,58 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
     /// <summary>Kafka's default limit. A record may have fitted under a lower one only with a higher compression level than ours.</summary>
     private const int DefaultMaxBytes = 1_048_588;
 
+    /// <summary>
+    /// Whether a dead-letter topic is left out while its source topic is missing, because the settings to follow are unknown.
+    /// The service does not read that topic, so it can wait for the first failure.
+    /// </summary>
+    public bool AwaitsSources { get; init; }
+
     /// <summary>Lists the topics first, because a client that may not create topics is refused even if they exist.</summary>
-    public async Task CreateMissingAsync(CancellationToken cancellation)
+    /// <returns>The source topics whose failure topics all exist now.</returns>
+    public async Task<List<string>> CreateMissingAsync(CancellationToken cancellation)
     {
-        var existing = await admin.ListTopicsAsync(cancellation: cancellation).ConfigureAwait(false);
-        foreach (var missing in names.Except(existing.Select(static topic => topic.Name)).GroupBy(topics.SourceOf))
+        var listed = await admin.ListTopicsAsync(cancellation: cancellation).ConfigureAwait(false);
+        HashSet<string> existing = [.. listed.Select(static topic => topic.Name)];
+        List<string> complete = [];
+        foreach (var ofSource in names.GroupBy(topics.SourceOf))
         {
-            NewTopic source = await SettingsOfAsync(missing.Key, cancellation).ConfigureAwait(false);
-            await CreateAsync([.. missing.Select(name => source with { Name = name })], cancellation).ConfigureAwait(false);
+            string source = ofSource.Key;
+            List<string> missing = [.. ofSource.Where(name => !existing.Contains(name))];
+            bool isDeferred = AwaitsSources && !existing.Contains(source) && missing.Remove(topics.DeadLetterTopicOf(source));
+            if (missing.Count > 0)
+            {
+                NewTopic like = await SettingsOfAsync(source, missing[0], cancellation).ConfigureAwait(false);
+                await CreateAsync([.. missing.Select(name => like with { Name = name })], cancellation).ConfigureAwait(false);
+            }
+
+            if (!isDeferred)
+            {
+                complete.Add(source);
+            }
         }
+
+        return complete;
     }
 
     /// <summary>Leaves to the broker's defaults what cannot be read, because the topic does not exist yet or an ACL is missing.</summary>
-    private async Task<NewTopic> SettingsOfAsync(string source, CancellationToken cancellation)
+    private async Task<NewTopic> SettingsOfAsync(string source, string name, CancellationToken cancellation)
     {
         var described = (await admin.DescribeTopicsAsync([source], cancellation: cancellation).ConfigureAwait(false))[source];
-        if (!IsReadable(described, source, "replication factor"))
+        if (!IsReadable(described, source, "replication factor and retention"))
         {
-            return new(source);
+            return new(name);
         }
 
         // A partition has additional replicas while it is reassigned.
-        NewTopic like = new(source, ReplicationFactor: described.Value.Partitions.Min(static partition => (short?)partition.Replicas.Length));
+        NewTopic like = new(name, ReplicationFactor: described.Value.Partitions.Min(static partition => (short?)partition.Replicas.Length));
         var resource = ConfigResource.Topic(source);
         var config = (await admin.DescribeConfigsAsync([resource], cancellation: cancellation).ConfigureAwait(false))[resource];
-        if (!IsReadable(config, source, $"{MinInSyncReplicas} and {MaxMessageBytes}"))
+        if (!IsReadable(config, source, $"retention, {MinInSyncReplicas} and {MaxMessageBytes}"))
         {
             return like;
         }
 
+        like = like with { Configs = like.Configs.AddRange(await RetentionForAsync(like, config.Value, cancellation).ConfigureAwait(false)) };
         if (long.TryParse(config.Value.Find(MaxMessageBytes)?.Value, CultureInfo.InvariantCulture, out long limit))
         {
             string withHeaders = Math.Clamp(limit + ExtraBytes, DefaultMaxBytes, int.MaxValue).ToString(CultureInfo.InvariantCulture);
@@ -62,6 +86,19 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
         return config.Value.Find(MinInSyncReplicas) is { Source: ConfigSource.DynamicTopic, Value: { } value }
             ? like with { Configs = like.Configs.Add(MinInSyncReplicas, value) }
             : like;
+    }
+
+    /// <summary>A source with a retention of its own hides the brokers' defaults. A creation that is only validated reports them.</summary>
+    private async Task<Dictionary<string, string>> RetentionForAsync(NewTopic topic, ConfigDescription source, CancellationToken cancellation)
+    {
+        IEnumerable<ConfigEntry> defaults = source.Entries.Values;
+        if (DeadLetterRetention.Keys.Any(key => source.Find(key)?.Source == ConfigSource.DynamicTopic))
+        {
+            var trial = (await admin.CreateTopicsAsync([topic], new() { ValidateOnly = true }, cancellation).ConfigureAwait(false))[topic.Name];
+            defaults = trial.IsSuccess ? trial.Value.Configs ?? [] : [];
+        }
+
+        return DeadLetterRetention.SettingsFor(key => source.Find(key)?.Value, key => defaults.FirstOrDefault(entry => entry.Name == key)?.Value);
     }
 
     /// <exception cref="KafkaException">Asking again may succeed.</exception>
@@ -98,10 +135,15 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
                     ConsumerServiceLog.SizeRefused(logger, topic.Name, refusal.Message);
                     await CreateAsync([topic with { Configs = topic.Configs.Remove(MaxMessageBytes) }], cancellation).ConfigureAwait(false);
                     break;
+                case { Code: ErrorCode.InvalidConfig or ErrorCode.PolicyViolation } refusal when DeadLetterRetention.Keys.Any(topic.Configs.ContainsKey):
+                    ConsumerServiceLog.RetentionRefused(logger, topic.Name, refusal.Message);
+                    await CreateAsync([topic with { Configs = topic.Configs.RemoveRange(DeadLetterRetention.Keys) }], cancellation).ConfigureAwait(false);
+                    break;
                 case { Code: ErrorCode.InvalidReplicationFactor or ErrorCode.InvalidConfig or ErrorCode.PolicyViolation } refusal
                     when topic.ReplicationFactor is not null:
                     ConsumerServiceLog.ReplicationRefused(logger, topic.Name, refusal.Message);
-                    await CreateAsync([new(topic.Name)], cancellation).ConfigureAwait(false);
+                    await CreateAsync([topic with { ReplicationFactor = null, Configs = topic.Configs.Remove(MinInSyncReplicas) }], cancellation)
+                        .ConfigureAwait(false);
                     break;
                 case var error:
                     throw error.Told($"The topic {topic.Name} cannot be created: {error.Message} Create these topics: {string.Join(", ", names)}.");

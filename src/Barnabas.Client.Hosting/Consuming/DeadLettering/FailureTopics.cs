@@ -37,7 +37,8 @@ internal sealed partial class FailureTopics
         {
             throw new ClientConfigurationException(
                 $"DeadLetters needs the topic '{invalid}', which is not a valid name. "
-                + $"Choose a group.id that consists of ASCII letters, digits, '.', '_' and '-', and keeps the name within {MaxNameLength} characters.");
+                + $"Choose a group.id that consists of ASCII letters, digits, '.', '_' and '-', and keeps the name within {MaxNameLength} characters, "
+                + "or set DeadLetters = false.");
         }
     }
 

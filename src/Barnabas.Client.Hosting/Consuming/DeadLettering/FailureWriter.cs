@@ -35,7 +35,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     /// <summary>The producers that have failed and were replaced.</summary>
     private readonly List<Task> _closing = [];
 
-    /// <summary>The topics of a pattern whose failure topics have been created.</summary>
+    /// <summary>The source topics whose failure topics have been created.</summary>
     private readonly ConcurrentDictionary<string, bool> _prepared = [];
 
     private bool _isRecreating;
@@ -46,7 +46,13 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     /// <summary>The metadata of a consumer with a pattern, which has to learn of new retry topics.</summary>
     public ClusterClient? Reader { get; init; }
 
-    public Task CreateTopicsAsync(CancellationToken cancellation) => CreateTopicsAsync(topics.All, cancellation);
+    /// <summary>Creates the topics at the service's start, and keeps trying after transient failures.</summary>
+    public Task CreateTopicsAsync(CancellationToken cancellation) =>
+        WithRetriesAsync(admin => CreateTopicsAsync(admin, cancellation), cancellation);
+
+    /// <summary>Makes one attempt to create the topics. A write creates those that are still missing.</summary>
+    public Task CreateTopicsAsync(IAdminClient admin, CancellationToken cancellation) =>
+        CreateAsync(new FailureTopicCreator(admin, topics, topics.All, context.Logger) { AwaitsSources = true }, cancellation);
 
     /// <summary>Completes when the brokers have the record, so that the original may be committed.</summary>
     /// <exception cref="KafkaException">The topic refuses the record.</exception>
@@ -159,27 +165,44 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         }
 
         KafkaProducer<byte[]?, byte[]?> Create() => new(SideClients.Connect(
-            new ProducerOptions { LingerMs = 0, CompressionType = codec, MaxRequestSize = MaxRecordBytes, BufferMemory = MaxRecordBytes },
+            new ProducerOptions
+            {
+                LingerMs = 0,
+                CompressionType = codec,
+                MaxRequestSize = MaxRecordBytes,
+                BufferMemory = MaxRecordBytes,
+
+                // The brokers would create a deleted topic again with their default retention.
+                IsDeclaredTopic = static (_, _) => true,
+            },
             context.Client));
     }
 
-    /// <summary>The topics of a pattern get their failure topics at their first failure.</summary>
+    /// <summary>Creates at a topic's first failure what the start has left out, which for a pattern is everything.</summary>
     private async Task PrepareAsync(string source, CancellationToken cancellation)
     {
-        if (topics.Pattern is not null && !_prepared.ContainsKey(source))
+        if (!_prepared.ContainsKey(source))
         {
-            await CreateTopicsAsync(topics.Of(source), cancellation).ConfigureAwait(false);
+            await WithRetriesAsync(
+                admin => CreateAsync(new FailureTopicCreator(admin, topics, topics.Of(source), context.Logger), cancellation),
+                cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CreateAsync(FailureTopicCreator creator, CancellationToken cancellation)
+    {
+        foreach (string source in await creator.CreateMissingAsync(cancellation).ConfigureAwait(false))
+        {
             _prepared[source] = true;
         }
     }
 
-    private async Task CreateTopicsAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    private async Task WithRetriesAsync(Func<IAdminClient, Task> create, CancellationToken cancellation)
     {
         AdminClient admin = SideClients.AdminLike(context.Client);
         await using (admin.ConfigureAwait(false))
         {
-            FailureTopicCreator creator = new(admin, topics, names, context.Logger);
-            await context.RetryAsync("create its retry and dead-letter topics", () => creator.CreateMissingAsync(cancellation), cancellation)
+            await context.RetryAsync("create its retry and dead-letter topics", () => create(admin), cancellation, IsTransient)
                 .ConfigureAwait(false);
         }
     }

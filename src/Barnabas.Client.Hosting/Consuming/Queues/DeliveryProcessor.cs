@@ -1,4 +1,3 @@
-using System.Globalization;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
@@ -14,45 +13,17 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 /// topic does not use up the record's deliveries. Thread-safe.
 /// </summary>
 internal sealed class DeliveryProcessor<TKey, TValue>(
-    QueueServiceOptions queue, RecordAttempts<TKey, TValue> handler, FailureTopics topics, QueueWatch watch, HandlingContext context)
-    : IAsyncDisposable
+    QueueServiceOptions queue,
+    RecordAttempts<TKey, TValue> handler,
+    FailureTopics topics,
+    QueueDeadLetters letters,
+    QueueWatch watch,
+    HandlingContext context)
 {
     /// <summary>Outlasts the usual command timeout of 30 seconds, because some drivers cannot cancel a statement.</summary>
     private static readonly TimeSpan MaxInboxDelay = TimeSpan.FromSeconds(30) + (2 * IInbox.MaxProbeTime);
 
-    // Stopping at a refused dead letter would cost the record a delivery at every restart, until the group gives up on it.
-    private readonly FailureWriter? _writer = queue.DeadLetters ? new(topics, context) { RetriesRefusals = true } : null;
     private readonly QueuePause _pause = context.Pause!;
-    private int _deadLetterAfter = queue.DeadLetterAfter;
-
-    /// <summary>Called once, before the first delivery.</summary>
-    public async Task StartAsync(QueueSettings settings, CancellationToken stopping)
-    {
-        if (_writer is null)
-        {
-            return;
-        }
-
-        await _writer.CreateTopicsAsync(stopping).ConfigureAwait(false);
-        if (!int.TryParse(settings["share.delivery.count.limit"], CultureInfo.InvariantCulture, out int limit))
-        {
-            ConsumerServiceLog.DeliveryLimitUnknown(context.Logger, context.Group, settings.ReadError ?? "The broker does not report it.");
-            return;
-        }
-
-        watch.OnDeliveryLimit(limit);
-        if (limit > _deadLetterAfter)
-        {
-            return;
-        }
-
-        QueueLog.NoSpareDelivery(context.Logger, context.Group, limit);
-        if (limit < _deadLetterAfter)
-        {
-            ConsumerServiceLog.DeliveryLimitIsLower(context.Logger, context.Group, limit, _deadLetterAfter);
-            _deadLetterAfter = limit;
-        }
-    }
 
     /// <summary>An exception stops the service.</summary>
     public async Task ProcessAsync(Delivery<byte[]?, byte[]?> delivery, CancellationToken stopping)
@@ -123,8 +94,6 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         }
     }
 
-    public ValueTask DisposeAsync() => _writer?.DisposeAsync() ?? ValueTask.CompletedTask;
-
     private static async Task EndOfAsync(Task attempt, CancellationToken cancellation) =>
         await attempt.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -159,7 +128,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
                 // The renewal carries the pause, so the broker knows of it before the log or a health check causes a restart.
                 await delivery.RenewAsync(leaving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-            else if (_writer is null && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, leaving).ConfigureAwait(false))
+            else if (!letters.IsOn && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, leaving).ConfigureAwait(false))
             {
                 QueueLog.PausedInLastDelivery(context.Logger, original.TopicPartition, original.Offset);
             }
@@ -175,7 +144,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
     /// <summary>Outside a pause, a stop or a lost lock costs a delivery like a failure does.</summary>
     private async Task ReportIfLastAsync(Delivery<byte[]?, byte[]?> delivery, ConsumerRecord<byte[]?, byte[]?> original, Exception cause)
     {
-        if (_writer is null && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, context.Abort).ConfigureAwait(false))
+        if (!delivery.IsKept && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, context.Abort).ConfigureAwait(false))
         {
             ReportExhausted(delivery, original, cause);
         }
@@ -203,8 +172,13 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
     /// </summary>
     private async Task<RecordFailure?> FailureOfEarlierAsync(Delivery<byte[]?, byte[]?> delivery, CancellationToken leaving)
     {
-        if (_writer is null || delivery.DeliveryCount <= _deadLetterAfter
-            || delivery.DeliveryCount < await watch.DeliveryLimitAsync(leaving).ConfigureAwait(false))
+        if (!letters.IsOn || delivery.DeliveryCount == 1)
+        {
+            return null;
+        }
+
+        int? limit = await watch.DeliveryLimitAsync(leaving).ConfigureAwait(false);
+        if (delivery.DeliveryCount <= letters.LastAttempt(limit) || delivery.DeliveryCount < limit)
         {
             return null;
         }
@@ -229,12 +203,11 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
         context.Progress.OnFailed(original, failure.Exception);
         bool isWorthRetrying = context.Service.IsWorthRetrying(failure.Exception);
         int attempts = topics.EarlierAttempts(delivery.Record) + delivery.DeliveryCount;
-        if (_writer is not null && (!isWorthRetrying || delivery.DeliveryCount >= _deadLetterAfter))
+        if (letters.IsOn
+            && (!isWorthRetrying || delivery.DeliveryCount >= letters.LastAttempt(await watch.DeliveryLimitAsync(leaving).ConfigureAwait(false))))
         {
-            string target = topics.DeadLetterTopicOf(original.Topic);
-            // Goes on if the lock is lost, because this may be the record's last delivery.
-            await _writer.WriteAsync(target, original, failure, attempts, stopping, context.Abort).ConfigureAwait(false);
-            context.Outcomes.Moved(original, failure, attempts, target, isDeadLetter: true);
+            await letters.WriteAsync(original, failure, attempts, stopping).ConfigureAwait(false);
+
             // Rejecting it would make a second dead letter if the group has a topic for them.
             delivery.Accept();
         }
@@ -243,7 +216,7 @@ internal sealed class DeliveryProcessor<TKey, TValue>(
             context.Outcomes.Rejected(original, failure, attempts);
             delivery.Reject();
         }
-        else if (_writer is null && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, leaving).ConfigureAwait(false))
+        else if (!letters.IsOn && await watch.IsLastDeliveryAsync(delivery.DeliveryCount, leaving).ConfigureAwait(false))
         {
             ReportExhausted(delivery, original, failure.Exception);
             await ReleaseAfterBackoffAsync(delivery, failure, leaving).ConfigureAwait(false);

@@ -4,12 +4,12 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 
 internal static partial class QueueLog
 {
-    [LoggerMessage(101, LogLevel.Error, "Delivery {Count} of {Partition}@{Offset} failed, and was its last. The brokers drop "
-        + "the record unless the group names a dead-letter topic. Set DeadLetters to keep such records.")]
+    [LoggerMessage(101, LogLevel.Error, "Delivery {Count} of {Partition}@{Offset} failed, and was its last. The service has "
+        + "written no dead letter, so the brokers drop the record unless the group names a dead-letter topic.")]
     public static partial void Exhausted(ILogger logger, Exception failure, int count, TopicPartition partition, long offset);
 
-    [LoggerMessage(102, LogLevel.Warning, "Share group {Group} has no delivery left after DeadLetterAfter, so a record that "
-        + "crashes the service gets no dead letter. Set DeadLetterAfter below {Limit}, or raise share.delivery.count.limit.")]
+    [LoggerMessage(102, LogLevel.Warning, "Share group {Group} has no delivery left after DeadLetterAfter, so Apache Kafka drops a "
+        + "record that crashes the service. Set DeadLetterAfter below {Limit}, or raise share.delivery.count.limit.")]
     public static partial void NoSpareDelivery(ILogger logger, string group, int limit);
 
     [LoggerMessage(103, LogLevel.Debug, "The brokers cannot be asked about share group {Group}.")]
@@ -23,14 +23,19 @@ internal static partial class QueueLog
     public static partial void SettingNotApplied(ILogger logger, string setting, string reason, string arguments);
 
     [LoggerMessage(106, LogLevel.Warning, "The start offsets of share group {Group} are unknown. In a topic that is new to it, "
-        + "it skips the jobs before its first fetch, unless its share.auto.offset.reset is earliest.")]
+        + "it skips the jobs before its first fetch if its share.auto.offset.reset is latest.")]
     public static partial void StartUnknown(ILogger logger, Exception failure, string group);
 
-    [LoggerMessage(107, LogLevel.Warning, "Share group {Group} has not read {Partition} before. It skips the {Count} jobs there, "
-        + "unless its share.auto.offset.reset is earliest.")]
+    [LoggerMessage(107, LogLevel.Warning, "Share group {Group} has not read {Partition} before. It skips the {Count} jobs there "
+        + "if its share.auto.offset.reset is latest.")]
     public static partial void OlderJobs(ILogger logger, string group, TopicPartition partition, long count);
 
     [LoggerMessage(108, LogLevel.Error, "{Partition}@{Offset} is paused in its last delivery, and its broker counts a restart as "
         + "a delivery. Keep this instance running until the dependency is back, or the job is given up. Set DeadLetters to keep such jobs.")]
     public static partial void PausedInLastDelivery(ILogger logger, TopicPartition partition, long offset);
+
+    [LoggerMessage(109, LogLevel.Warning, "The queue service of group {Group} cannot use its topics {Topics} yet. It runs jobs, but holds "
+        + "one that keeps failing until its dead letter can be written. Create the topics, and allow the service to write the "
+        + "dead-letter topics and to read the redrive topics. To drop such jobs instead, set DeadLetters = false.")]
+    public static partial void DeadLettersNotReady(ILogger logger, Exception failure, string group, string topics);
 }

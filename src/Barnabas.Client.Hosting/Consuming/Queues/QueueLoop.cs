@@ -9,13 +9,13 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 
 /// <summary>
 /// Runs a queue service: as many workers as its concurrency, each of which asks the consumer for one record whenever it is free. So the consumer acquires
-/// exactly what can be handled at once. Owns the consumer, the processor and the context.
+/// exactly what can be handled at once. Owns the consumer, the dead letters and the context.
 /// </summary>
 internal sealed class QueueLoop<TKey, TValue>(
     KafkaShareConsumer<byte[]?, byte[]?> consumer,
-    string[] topics,
     int concurrency,
     DeliveryProcessor<TKey, TValue> processor,
+    QueueDeadLetters letters,
     QueueStart start,
     QueueWatch watch,
     HandlingContext context)
@@ -38,7 +38,7 @@ internal sealed class QueueLoop<TKey, TValue>(
     public async Task RunAsync(CancellationToken stopping)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        _health = new ServiceHealth(context, consumer.Cluster, topics, Waiting, static () => null);
+        _health = new ServiceHealth(context, consumer.Cluster, [.. context.Service.Topics, .. consumer.SideTopics], Waiting, static () => null);
         _health.Start(stopping);
         using var threads = new ThreadReserve(concurrency);
         using var age = new WaitingAge(context.Group, context.Time, () => _unfinished.Min(static job => (long?)job.Value));
@@ -46,13 +46,24 @@ internal sealed class QueueLoop<TKey, TValue>(
         try
         {
             await start.BeforeJoinAsync(stopping).ConfigureAwait(false);
-            await processor.StartAsync(start.Settings, stopping).ConfigureAwait(false);
+            await letters.StartAsync(start.Settings, stopping).ConfigureAwait(false);
+            if (letters.IsOn)
+            {
+                consumer.Loop.TakeOverDeadLetters();
+            }
+
+            if (start.Settings.DeliveryLimit is { } limit)
+            {
+                watch.OnDeliveryLimit(limit);
+            }
+
             consumer.Loop.Rejected += (partition, range) =>
                 context.Outcomes.Skipped(partition, range.First, range.Last, range.Last - range.First + 1, SkipReason.Corrupt);
-            consumer.Subscribe(topics);
+            Subscribe();
             workers = Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => Task.Run(() => WorkAsync(ending), CancellationToken.None)));
             await start.AfterJoinAsync(ending.Token).ConfigureAwait(false);
-            await watch.RunAsync(start.Settings["share.isolation.level"] == "read_committed", ending.Token).ConfigureAwait(false);
+            await Task.WhenAll(letters.CompleteAsync(Subscribe, ending.Token), watch.RunAsync(start.Settings.MayReadCommitted, ending.Token))
+                .ConfigureAwait(false);
             ConsumerServiceLog.Stopping(context.Logger, context.Service.Subscription);
             await workers.WaitAsync(context.Abort).ConfigureAwait(false);
         }
@@ -69,6 +80,8 @@ internal sealed class QueueLoop<TKey, TValue>(
             await CloseAsync().ConfigureAwait(false);
         }
     }
+
+    private void Subscribe() => consumer.Subscribe([.. context.Service.Topics, .. letters.Redrives]);
 
     private IEnumerable<WaitingWork> Waiting()
     {
@@ -155,7 +168,7 @@ internal sealed class QueueLoop<TKey, TValue>(
             }
 
             await start.DisposeAsync().ConfigureAwait(false);
-            await processor.DisposeAsync().ConfigureAwait(false);
+            await letters.DisposeAsync().ConfigureAwait(false);
         }
     }
 

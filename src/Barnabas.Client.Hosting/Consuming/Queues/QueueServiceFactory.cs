@@ -30,7 +30,7 @@ internal static class QueueServiceFactory
             RetryPause = queue.RetryPause,
             RetryPauseMax = queue.RetryPauseMax,
             RetryIf = queue.RetryIf,
-            DeadLetters = queue.DeadLetters,
+            DeadLetters = queue.DeadLetters != false,
             SlowHandlerThreshold = queue.SlowHandlerThreshold,
             StallTime = queue.StallTime,
         };
@@ -76,13 +76,15 @@ internal static class QueueServiceFactory
             services.GetRequiredService<HostedGroups>().Add(context, handlers.Methods);
 
             var wanted = declared.UnionBy(ClientDefaults.ShareGroup(services, section), static pair => pair.Key).ToDictionary();
-            var start = new QueueStart(new QueueSettings(wanted, context), services.GetRequiredService<StartDelay>(), context)
+            var settings = new QueueSettings(wanted, consumer.Inspector, context);
+            var start = new QueueStart(settings, services.GetRequiredService<StartDelay>(), context)
             {
                 Inbox = handlers.FixedInbox,
             };
             var watch = new QueueWatch(queue, consumer.Inspector, context);
-            var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, watch, context);
-            return new QueueLoop<TKey, TValue>(consumer, [.. queue.Topics, .. topics.Read], queue.Concurrency, processor, start, watch, context);
+            var letters = new QueueDeadLetters(queue, topics, context);
+            var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, letters, watch, context);
+            return new QueueLoop<TKey, TValue>(consumer, queue.Concurrency, processor, letters, start, watch, context);
         });
     }
 

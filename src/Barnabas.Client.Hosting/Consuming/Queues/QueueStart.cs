@@ -11,13 +11,12 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Barnabas.Client.Hosting.Consuming.Queues;
 
 /// <summary>
-/// Sees to it that a queue gets every job that is sent after its host has started. Left alone, the brokers start a group at
-/// the end that a partition has at its first fetch, which comes seconds later. Owned by the service's loop.
+/// Starts a new group at its oldest job, also on brokers with another default. With <c>latest</c>, sees to it that the queue gets
+/// every job that is sent after its host has started. Left alone, the brokers would start at the end that a partition has at
+/// its first fetch, which comes seconds later. Owned by the service's loop.
 /// </summary>
 internal sealed class QueueStart(QueueSettings settings, StartDelay delay, HandlingContext context) : IAsyncDisposable
 {
-    private const string ResetKey = "share.auto.offset.reset";
-
     /// <summary>A new cluster first has to create its internal topics.</summary>
     private static readonly TimeSpan MaxNewGroupTime = TimeSpan.FromMinutes(1);
 
@@ -32,7 +31,7 @@ internal sealed class QueueStart(QueueSettings settings, StartDelay delay, Handl
 
     public QueueSettings Settings => settings;
 
-    private bool MayStartAtEnd => settings[ResetKey] is null or "latest";
+    private bool MayStartAtEnd => settings[QueueSettings.ResetKey] is null or "latest";
 
     public async Task DelayHostAsync(CancellationToken cancellation)
     {
@@ -47,8 +46,8 @@ internal sealed class QueueStart(QueueSettings settings, StartDelay delay, Handl
         await context.AwaitDeclaredTopicsAsync(stopping).ConfigureAwait(false);
         await context.RetryAsync("read its group's settings", () => settings.ApplyAsync(_admin, stopping), stopping).ConfigureAwait(false);
 
-        // A value that has just been set may not have reached the leaders yet.
-        if (settings[ResetKey] == "latest" || (settings[ResetKey] == "earliest" && settings.HasChanged(ResetKey)))
+        // The service may lack the right to set the value, or the new value may not have reached the leaders yet.
+        if (settings is { Reset: "latest" } or { Reset: "earliest", WasResetInEffect: false })
         {
             await TryAsync(StartNewGroupAsync, MaxNewGroupTime, stopping).ConfigureAwait(false);
         }
@@ -138,7 +137,7 @@ internal sealed class QueueStart(QueueSettings settings, StartDelay delay, Handl
 
         TopicPartition[] partitions = await PartitionsAsync(cancellation).ConfigureAwait(false);
         var oldest = await OffsetsAsync(partitions, OffsetSpec.Earliest, cancellation).ConfigureAwait(false);
-        var starts = settings[ResetKey] == "latest" ? await EndsAtHostStartAsync(partitions, cancellation).ConfigureAwait(false) : oldest;
+        var starts = settings.Reset == "latest" ? await EndsAtHostStartAsync(partitions, cancellation).ConfigureAwait(false) : oldest;
         foreach (TopicPartition partition in partitions.Where(partition => context.IsNewTopic(partition.Topic)))
         {
             starts[partition] = oldest[partition];

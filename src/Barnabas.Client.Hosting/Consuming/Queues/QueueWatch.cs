@@ -15,7 +15,8 @@ namespace Barnabas.Client.Hosting.Consuming.Queues;
 /// </summary>
 internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector inspector, HandlingContext context)
 {
-    private const int DefaultDeliveryLimit = 5;
+    public const int DefaultDeliveryLimit = 5;
+
     private static readonly TimeSpan LimitLifetime = TimeSpan.FromMinutes(1);
 
     /// <summary>A released job that has not failed again by then is taken to be with another instance.</summary>

@@ -52,6 +52,12 @@ internal sealed class ShareSession(int broker, ShareContext context)
     /// <summary>Whether the broker has said that it does not count the deliveries to a paused member.</summary>
     public bool KnowsPauses { get; private set; }
 
+    /// <inheritdoc cref="ShareMachine.WritesDeadLetters"/>
+    public bool WritesDeadLetters { get; set; }
+
+    /// <summary>Whether the broker has said that it gives up no record of this member at the delivery limit.</summary>
+    public bool KeepsRecords { get; private set; }
+
     public long LastFetchMs { get; private set; } = long.MinValue;
 
     /// <summary>Whether the session is closed and has no reason to open again.</summary>
@@ -120,7 +126,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
         _call = Choose(grant, isClosing, nowMs);
         if (_call is not null && IsPaused is not null)
         {
-            _call = _call with { IsPaused = IsPaused };
+            _call = _call with { IsPaused = _call.IsPaused ?? IsPaused, WritesDeadLetters = WritesDeadLetters };
             _sentIsPaused = IsPaused;
         }
 
@@ -246,18 +252,25 @@ internal sealed class ShareSession(int broker, ShareContext context)
     }
 
     /// <summary>
-    /// Apache Kafka releases what is left only in the partitions that are still in the session. A broker that knows pauses
-    /// releases everything, and would count the delivery if the consumer released the record.
+    /// Ends the session. Records that the application has never seen should not lose a delivery, so the consumer then closes as
+    /// a paused member, and releases the other records itself, which counts.
     /// </summary>
+    /// <remarks>
+    /// Apache Kafka releases what is left only in the partitions that are still in the session. A broker that knows pauses
+    /// releases everything.
+    /// </remarks>
     private ShareCall Close(long nowMs)
     {
-        foreach (SessionPartition partition in Partitions.Where(partition => !partition.IsInSession && !KnowsPauses))
+        bool sparesUnseen = IsPaused != true
+            && Partitions.Any(static partition => partition.Locks.Any(static held => held is { IsOpen: true, IsDelivered: false }));
+        foreach (SessionPartition partition in Partitions)
         {
-            partition.Queue([.. partition.Locks.Where(static held => held.IsOpen)
+            bool releasesAll = !partition.IsInSession && !KnowsPauses;
+            partition.Queue([.. partition.Locks.Where(held => held.IsOpen && (releasesAll || (sparesUnseen && held.IsDelivered)))
                 .Select(static held => new AcknowledgedRange(held.Record.Offset, held.Record.Offset, AcknowledgeType.Release))]);
         }
 
-        return new(this, CloseEpoch, nowMs, TakeSettlements());
+        return new(this, CloseEpoch, nowMs, TakeSettlements()) { IsPaused = sparesUnseen ? true : null };
     }
 
     private List<PartitionAcknowledgements> TakeSettlements()
@@ -294,6 +307,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
     {
         HadRecords = reply.Acquired.Count > 0;
         KnowsPauses = reply.KnowsPauses;
+        KeepsRecords = reply.KeepsRecords;
         foreach (SessionPartition partition in call.Fetched.Values)
         {
             if (reply.FetchFailures.TryGetValue(partition, out KafkaException? failure))

@@ -176,8 +176,8 @@ public sealed class DeadLetterWriterTests(DeadLetterCluster site) : IClassFixtur
     public async Task Dead_letters_need_share_version_2_and_their_topic_is_created_if_allowed()
     {
         await using var cluster = await KafkaCluster.StartAsync(
-            ("errors.deadletterqueue.auto.create.topics.enable", "true"), ("errors.deadletterqueue.topic.name.prefix", ""));
-        await cluster.CreateTopicAsync("jobs");
+            ("errors.deadletterqueue.auto.create.topics.enable", "true"), ("errors.deadletterqueue.topic.name.prefix", ""), ("log.retention.ms", "3600000"));
+        await cluster.CreateTopicAsync("jobs", 1, ("retention.ms", "-1"));
         (await cluster.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
         {
             [new(ConfigResourceType.Group, "workers")] = [ConfigAlteration.Set(TopicKey, "failed")],
@@ -191,5 +191,6 @@ public sealed class DeadLetterWriterTests(DeadLetterCluster site) : IClassFixtur
         Assert.Equal(new(1, null), await writer.WriteAsync(range));
 
         Assert.Equal("true", cluster.Broker.Image.Configurations.OfTopic("failed")[DeadLetterCluster.Enable]);
+        Assert.Equal("-1", cluster.Broker.Image.Configurations.OfTopic("failed")["retention.ms"]);
     }
 }

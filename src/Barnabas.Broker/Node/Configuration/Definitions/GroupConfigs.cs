@@ -56,7 +56,7 @@ internal static class GroupConfigs
             .Doc("Compute assignments on a background thread.");
 
     public static readonly ConfigKey<string> ShareAutoOffsetReset =
-        Theme.String("share.auto.offset.reset", Medium, ClusterWide).Default("latest")
+        Theme.String("share.auto.offset.reset", Medium, ClusterWide).Default("earliest")
             .Must(new ShareOffsetResetConstraint()).ActedOn()
             .Doc("Where a share group starts in a partition that it has never read.");
 
@@ -74,7 +74,7 @@ internal static class GroupConfigs
             .Doc("Heartbeat interval given to the members.");
 
     public static readonly ConfigKey<string> ShareIsolationLevel =
-        Theme.String("share.isolation.level", Medium, ClusterWide).Default("read_uncommitted")
+        Theme.String("share.isolation.level", Medium, ClusterWide).Default("read_committed")
             .OneOf("read_committed", "read_uncommitted").ActedOn()
             .Doc("Whether members see records of open and aborted transactions.");
 

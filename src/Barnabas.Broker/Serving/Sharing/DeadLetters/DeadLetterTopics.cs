@@ -29,7 +29,7 @@ internal sealed class DeadLetterTopics(
     public const int TimeoutMs = 5_000;
 
     /// <summary>If this succeeds, the topic is in the metadata.</summary>
-    public async Task<ApiError> CreateAsync(string topic)
+    public async Task<ApiError> CreateAsync(string topic, IReadOnlyDictionary<string, string> settings)
     {
         CreateTopicsRequest request = new()
         {
@@ -45,6 +45,7 @@ internal sealed class DeadLetterTopics(
                     [
                         new() { Name = TopicConfigs.ErrorsDeadLetterQueueGroupEnable.Name, Value = "true" },
                         new() { Name = TopicConfigs.MessageTimestampType.Name, Value = "CreateTime" },
+                        .. settings.Select(static pair => new CreateTopicsRequest.CreatableTopicConfig { Name = pair.Key, Value = pair.Value }),
                     ],
                 },
             ],

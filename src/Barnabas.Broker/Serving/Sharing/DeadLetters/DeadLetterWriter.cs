@@ -99,7 +99,8 @@ internal sealed class DeadLetterWriter(
             }
             else
             {
-                var error = await topics.CreateAsync(name).ConfigureAwait(false);
+                var retention = DeadLetterSettings.RetentionFor(attempt.Left.Source.TopicId, current, configuration.Value);
+                var error = await topics.CreateAsync(name, retention).ConfigureAwait(false);
                 (hasCreated, failure) = (true, error.Code == ErrorCode.None ? null : $"Dead-letter topic {name} cannot be created: {Describe(error)}");
             }
         }
