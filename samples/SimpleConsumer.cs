@@ -26,4 +26,5 @@ while (!stop.IsCancellationRequested)
     }
 }
 
-// Disposal commits what was read, and leaves the group.
+// Commits the last records too, and leaves the group. After an exception, the disposal leaves them for the next run.
+await consumer.CloseAsync(TimeSpan.FromSeconds(30));

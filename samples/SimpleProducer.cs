@@ -14,4 +14,4 @@ for (int i = 0; i < 10; i++)
     producer.Send(new(topic, null, $"testMessage {i}"));
 }
 
-// Disposal sends what is still in the buffer.
+// Disposal sends what is still in the buffer, and throws if a record has failed.

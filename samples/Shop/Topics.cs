@@ -17,8 +17,5 @@ public static class Topics
     {
         GroupId = group,
         AutoOffsetReset = AutoOffsetReset.Earliest,
-
-        // Hides the transactions that an outbox relay has aborted.
-        IsolationLevel = IsolationLevel.ReadCommitted,
     };
 }

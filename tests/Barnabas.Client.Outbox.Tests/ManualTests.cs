@@ -82,7 +82,6 @@ public sealed partial class ManualTests
                 {
                     GroupId = "billing",
                     AutoOffsetReset = AutoOffsetReset.Earliest,
-                    IsolationLevel = IsolationLevel.ReadCommitted,
                     ValueDeserializer = Deserializers.Json<OrderPlaced>(),
                 })
             .UseInbox(typeof(BillingDb))

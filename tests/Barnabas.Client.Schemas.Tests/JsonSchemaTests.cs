@@ -52,8 +52,13 @@ public sealed class JsonSchemaTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task An_interface_with_properties_hides_the_others() =>
-        Assert.Equal("""{"Cents":5}"""u8.ToArray(), (await WriteAsync(Serializers.JsonSchema<IAmount>(registry: Options), new Card(5, "visa")))[5..]);
+    public async Task So_is_one_with_more_properties_than_its_interface()
+    {
+        var serializer = Serializers.JsonSchema<IAmount>(registry: Options);
+
+        Assert.Equal("""{"Cents":5}"""u8.ToArray(), (await WriteAsync(serializer, new Cash(5)))[5..]);
+        await Assert.ThrowsAsync<NotSupportedException>(() => WriteAsync(serializer, new Card(5, "visa")));
+    }
 
     [Fact]
     public async Task With_the_latest_version_each_value_is_validated()

@@ -17,8 +17,7 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
     internal override string Name => "status";
 
     internal override string Summary =>
-        "Lists a cluster's problems and their fixes. Exits with 0 if it is healthy, 1 if not, and 2 if that is unknown; "
-        + "without --wait, always with 0 for a cluster that is found by its directory.";
+        "Lists a cluster's problems and their fixes. Exits with 0 if it is healthy, 1 if not, and 2 if that is unknown.";
 
     internal override string[] Examples => ["", "--bootstrap-server localhost:9092", "--profile production --output json", "--profile production --wait 5m"];
 
@@ -38,7 +37,6 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
         return isLocal ? base.RunAsync(run) : StatusRun.RunAsync(run, Parent.ForStatus(run), Quantities.Milliseconds(run, Wait));
     }
 
-    /// <summary>Without a wait, exits with 0 whatever it finds, because scripts for earlier releases kill a node and then call it.</summary>
     protected override async Task<int> RunHereAsync(Invocation run)
     {
         long? waitMs = Quantities.Milliseconds(run, Wait);
@@ -74,7 +72,7 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
         }
 
         Show(run, local, status, problem);
-        return waitMs is null ? 0 : StatusRun.EndWait(run, status);
+        return waitMs is null ? StatusRun.ExitCodeOf(status, hasProblem: problem is not null) : StatusRun.EndWait(run, status);
     }
 
     private static Listing TopicsOf(ClusterStatus? status)

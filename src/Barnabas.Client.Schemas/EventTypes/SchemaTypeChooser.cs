@@ -21,7 +21,7 @@ internal sealed class SchemaTypeChooser<T>(IReadOnlyList<Type> given, JsonSerial
     public object For(SchemaRegistryOptions registry, TimeProvider time)
     {
         ILoggerFactory logging = log ?? NullLoggerFactory.Instance;
-        return new RegistryDeserializer<T>(new SchemaTypeReading<T>(given, json, logging, time), registry, time).WarningTo(logging, time);
+        return new RegistryDeserializer<T>(new SchemaTypeReading<T>(given, json), registry, time).WarningTo(logging, time);
     }
 
     public ValueTask<T?> DeserializeAsync(ReadOnlyMemory<byte> bytes, bool isNull, SerializationContext context) =>

@@ -6,18 +6,15 @@ using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Schemas.AvroRecords;
 using Barnabas.Client.Schemas.ProtobufMessages;
 using Barnabas.Client.Schemas.Registry;
-using Barnabas.Client.Serialization;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Languages.Avro;
 using Barnabas.Schemas.Remote;
 using Google.Protobuf;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Schemas.EventTypes;
 
 /// <summary>Reads each record as the class that its schema names, in any schema language. Thread-safe.</summary>
-internal sealed class SchemaTypeReading<T>(IReadOnlyList<Type> types, JsonSerializerOptions? json, ILoggerFactory logging, TimeProvider time)
-    : IReadingFormat<T>
+internal sealed class SchemaTypeReading<T>(IReadOnlyList<Type> types, JsonSerializerOptions? json) : IReadingFormat<T>
     where T : class
 {
     private readonly Dictionary<string, Type> _types = NamedTypes.Of<T>(types, NameOf);
@@ -74,8 +71,8 @@ internal sealed class SchemaTypeReading<T>(IReadOnlyList<Type> types, JsonSerial
             return (_, _) => throw Unknown(title);
         }
 
-        var reader = (IDeserializer<T>)new JsonValueDeserializer<T>(AnyCaseJson.Of(type, json)).WarningTo(logging, time);
-        return (_, body) => reader.Deserialize(body.Span, isNull: false, topic, headers: null);
+        var reader = new JsonValueDeserializer<T>(AnyCaseJson.Of(type, json));
+        return (_, body) => reader.Deserialize(body.Span, isNull: false, topic, headers: null)!;
     }
 
     private InvalidDataException Unknown(string name) => UnknownType.Failure(name, _types.Keys);

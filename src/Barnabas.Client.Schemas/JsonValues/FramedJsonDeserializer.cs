@@ -1,17 +1,12 @@
 using Barnabas.Client.Records;
-using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Schemas.Registry;
 using Barnabas.Client.Serialization;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Schemas.JsonValues;
 
 /// <summary>Reads the JSON after a schema id. JSON names its own fields, so the schema is not needed. Thread-safe.</summary>
-internal sealed class FramedJsonDeserializer<T>(IDeserializer<T?> json) : IDeserializer<T?>, IWarningDeserializer
+internal sealed class FramedJsonDeserializer<T>(IDeserializer<T?> json) : IDeserializer<T?>
 {
-    public IDeserializer WarningTo(ILoggerFactory logging, TimeProvider time) =>
-        new FramedJsonDeserializer<T>((IDeserializer<T?>)IWarningDeserializer.Bind(json, logging, time)!);
-
     public T? Deserialize(ReadOnlySpan<byte> bytes, bool isNull, string topic, Headers? headers) =>
         Deserialize(bytes, isNull, new SerializationContext(topic, RecordPart.Value, headers));
 

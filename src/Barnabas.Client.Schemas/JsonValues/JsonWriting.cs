@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Schemas.Registry;
-using Barnabas.Client.Serialization;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
 
@@ -13,14 +12,16 @@ namespace Barnabas.Client.Schemas.JsonValues;
 internal sealed class JsonWriting<T> : LocalSchema<T>, IWritingFormat<T>
 {
     private readonly JsonTypeInfo<T> _type;
-    private readonly ISerializer<T?> _json;
+    private readonly JsonValueSerializer<T> _json;
 
     public JsonWriting(JsonSerializerOptions? options)
     {
         options ??= JsonSerializerOptions.Default;
         options.MakeReadOnly(populateMissingResolver: true);
         _type = (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
-        _json = Serializers.Json(OwnTypeJson.Refusing(_type));
+
+        // The schema allows only the declared properties, so not even an abstract class is written as its value's own type.
+        _json = new JsonValueSerializer<T>(JsonLossGuard.Of(_type));
     }
 
     public SchemaType Type => SchemaType.Json;

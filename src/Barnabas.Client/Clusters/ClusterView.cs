@@ -23,6 +23,9 @@ public sealed record ClusterView(
     /// <summary>Wanted topics that a response for all topics did not list: they do not exist, or the client may not see them.</summary>
     internal ImmutableHashSet<string> AbsentTopics { get; init; } = [];
 
+    /// <summary>Whether the view comes from a response for all topics.</summary>
+    internal bool HasAllTopics { get; init; }
+
     public TopicView? FindTopic(string name) => Topics.GetValueOrDefault(name);
 
     public string? NameOf(Guid topicId) => TopicNames.GetValueOrDefault(topicId);

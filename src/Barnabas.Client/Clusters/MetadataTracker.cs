@@ -24,6 +24,7 @@ internal sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allow
     private string[] _expectedAmongAll = [];
     private bool _keepsBackoff;
     private bool _wantsAll;
+    private bool _hasAskedForAll;
     private bool _awaitsDeclared;
     private bool _wanted = true;
     private long _lastAnswerMs = long.MinValue;
@@ -90,6 +91,7 @@ internal sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allow
     {
         _wanted = false;
         _unasked.Clear();
+        _hasAskedForAll = _wantsAll;
         _expectedAmongAll = _wantsAll ? [.. _topics] : [];
 
         // One flag covers all topics of a request, so requests for missing declared topics take turns with those that create.
@@ -160,6 +162,7 @@ internal sealed class MetadataTracker(long maxAgeMs, Backoff backoff, bool allow
         View = new(response.ClusterId, response.ControllerId, brokers.ToImmutable(), topics.ToImmutable(), topics.Count == 0 ? ImmutableDictionary<Guid, string>.Empty : NamesOf(topics.Values))
         {
             Version = View.Version + 1,
+            HasAllTopics = _hasAskedForAll,
             AbsentTopics = [.. _expectedAmongAll.Where(name => !topics.ContainsKey(name))],
         };
         FailingSinceMs = null;

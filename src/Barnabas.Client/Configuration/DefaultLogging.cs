@@ -1,12 +1,11 @@
-using Barnabas.Client.Records.Serialization;
 using Barnabas.Protocol.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Configuration;
 
 /// <summary>
-/// The log of a client without a configured logger. Errors go to standard error, so that a program does not wait silently for a broker that cannot be reached;
-/// so does the warning about properties that an interface hides. Everything else is dropped. Thread-safe.
+/// The log of a client without a configured logger. Errors go to standard error, so that a program does not wait silently for a broker that cannot be reached.
+/// Everything else is dropped. Thread-safe.
 /// </summary>
 internal sealed class DefaultLogging : ILoggerFactory, ILogger
 {
@@ -31,7 +30,7 @@ internal sealed class DefaultLogging : ILoggerFactory, ILogger
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel) || eventId.Name == DerivedValueWatch.HiddenPropertiesEvent)
+        if (IsEnabled(logLevel))
         {
             Console.Error.WriteLine(Format(formatter(state, exception), exception));
         }

@@ -22,10 +22,14 @@ internal sealed class AutoCommit(
     /// Partitions whose offsets the application has committed itself since it last asked for records. An automatic commit leaves these offsets alone.
     /// </summary>
     private readonly HashSet<TopicPartition> _committed = [];
+
+    /// <summary>The records of the last poll, until the application has finished with them. Enumerated only at a disposal.</summary>
+    private IEnumerable<(TopicPartition Partition, int TopicIdHash, Position Start)> _unfinished = [];
     private Task _last = Task.CompletedTask;
     private long _nextMs = options.Time.MonotonicMs + options.AutoCommitIntervalMs;
     private long? _firstRecordMs;
     private bool _hasReportedUnusedStore;
+    private bool _isDisposing;
 
     /// <summary>Milliseconds until the next automatic commit.</summary>
     public long DueInMs => _isOn ? Math.Max(1, _nextMs - options.Time.MonotonicMs) : long.MaxValue;
@@ -40,12 +44,13 @@ internal sealed class AutoCommit(
             return stored.ToCommit();
         }
 
-        var copy = offsets is null ? assignment.Positions() : assignment.WithTopicIds(offsets);
+        // At a disposal, the caller is a rebalance listener, which cannot know whether the last records were handled.
+        var copy = offsets is not null ? assignment.WithTopicIds(offsets) : _isDisposing ? Finished() : assignment.Positions();
         if (stored.IsOn)
         {
             stored.Forget(copy.Keys);
         }
-        else if (_isOn)
+        else
         {
             _committed.UnionWith(copy.Keys);
         }
@@ -56,6 +61,7 @@ internal sealed class AutoCommit(
     /// <summary>The application polls for records, so it has finished with the previous ones.</summary>
     public void OnAsked()
     {
+        _unfinished = [];
         if (_committed.Count > 0)
         {
             _committed.Clear();
@@ -64,6 +70,20 @@ internal sealed class AutoCommit(
 
     /// <summary>The application receives records.</summary>
     public void OnReturned() => _firstRecordMs ??= options.Time.MonotonicMs;
+
+    /// <summary>The application receives the records of a poll.</summary>
+    public void OnReturned<TKey, TValue>(ConsumerRecords<TKey, TValue> records)
+    {
+        OnReturned();
+        if (options.GroupId is not null && !stored.IsOn)
+        {
+            _unfinished = records.Select(
+                static record => (record.TopicPartition, record.TopicIdHash, new Position(record.Offset, record.LeaderEpoch)));
+        }
+    }
+
+    /// <summary>From now on, commits leave out the records of the last poll, because an exception may have interrupted their handling.</summary>
+    public void OnDisposing() => _isDisposing = true;
 
     public void BeginIfDue()
     {
@@ -106,11 +126,7 @@ internal sealed class AutoCommit(
         }
 
         _nextMs = options.Time.MonotonicMs + options.AutoCommitIntervalMs;
-        Dictionary<TopicPartition, OffsetAndMetadata> offsets = stored.IsOn ? stored.ToCommit() : assignment.DonePositions();
-        foreach (TopicPartition partition in _committed)
-        {
-            offsets.Remove(partition);
-        }
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = stored.IsOn ? stored.ToCommit() : Finished();
 
         // Rebalances and closing wait for this commit, so it must not keep retrying for a topic that was deleted.
         _last = commits.Begin(offsets, member, LogFailure, waitsForTopics: false);
@@ -132,6 +148,33 @@ internal sealed class AutoCommit(
         {
             ConsumerLog.CommitFailed(logger, failure.Message);
         }
+    }
+
+    /// <summary>The offsets after the records that the application has finished with, unless it has committed them itself.</summary>
+    private Dictionary<TopicPartition, OffsetAndMetadata> Finished()
+    {
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = assignment.DonePositions();
+        foreach (TopicPartition partition in _committed)
+        {
+            offsets.Remove(partition);
+        }
+
+        if (!_isDisposing)
+        {
+            _unfinished = [];
+        }
+
+        // The records of a deleted topic do not hold its successor back.
+        foreach (var (partition, topicIdHash, start) in _unfinished)
+        {
+            if (offsets.TryGetValue(partition, out OffsetAndMetadata? offset) && start.Offset < offset.Offset
+                && (topicIdHash == 0 || offset.TopicId == Guid.Empty || topicIdHash == offset.TopicId.GetHashCode()))
+            {
+                offsets[partition] = offset with { Offset = start.Offset, LeaderEpoch = start.LeaderEpoch };
+            }
+        }
+
+        return offsets;
     }
 
     /// <summary>The setting may be left over from another client, in a program that knows nothing of <c>StoreOffset</c>.</summary>

@@ -39,6 +39,12 @@ public readonly record struct AutoOffsetReset
     /// <summary>If set, <see cref="Duration"/> counts back from this time instead of from now.</summary>
     internal long? FromMs { get; init; }
 
+    /// <summary>
+    /// Marks the value that options return if none is set. Microsoft's configuration binder writes back every value that it
+    /// reads, which must not count as a choice.
+    /// </summary>
+    internal bool IsUnset { get; init; }
+
     /// <summary>How far to go back; zero for the other kinds.</summary>
     public TimeSpan Duration { get; }
 
@@ -86,6 +92,12 @@ public readonly record struct AutoOffsetReset
         Kind.ByDuration => Math.Max(0, (FromMs ?? nowMs) - (long)Duration.TotalMilliseconds),
         _ => throw new InvalidOperationException("There is no timestamp for none."),
     };
+
+    /// <inheritdoc/>
+    public bool Equals(AutoOffsetReset other) => (_kind, Duration, FromMs) == (other._kind, other.Duration, other.FromMs);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(_kind, Duration, FromMs);
 
     public override string ToString() => _kind == Kind.ByDuration ? DurationPrefix + XmlConvert.ToString(Duration) : _kind.ToString().ToLowerInvariant();
 }

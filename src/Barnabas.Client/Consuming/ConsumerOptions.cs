@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Consuming;
 
-/// <summary>Options of a consumer. The defaults are Kafka's. Immutable.</summary>
+/// <summary>Options of a consumer. The defaults are Kafka's, unless an option says otherwise. Immutable.</summary>
 public record ConsumerOptions : ClientOptions
 {
     /// <summary><c>key.deserializer</c>; null for the built-in deserializer of the key's type.</summary>
@@ -59,16 +59,24 @@ public record ConsumerOptions : ClientOptions
     /// </summary>
     public IReadOnlyList<IConsumerAssignor> PartitionAssignmentStrategy { get; init; } = [new RangeConsumerAssignor(), new CooperativeStickyConsumerAssignor()];
 
-    /// <summary>
-    /// <c>auto.offset.reset</c>: where to start in a partition without a valid offset. The default is <c>latest</c>.
-    /// </summary>
+    /// <summary><c>auto.offset.reset</c>: where to start in a partition without a valid offset.</summary>
     /// <remarks>
-    /// The option applies if there is no committed offset, if the offset is out of range, or if the topic has been
-    /// deleted and created again.
+    /// <para>
+    /// A value that you set applies if there is no committed offset, if the offset is out of range, or if the topic has
+    /// been deleted and created again.
+    /// </para>
+    /// <para>
+    /// By default, only a new group starts at the end. After an invalid offset, and in a partition or a topic that is
+    /// newer than the subscription, reading starts at the oldest record.
+    /// </para>
     /// </remarks>
-    public AutoOffsetReset AutoOffsetReset { get => ChosenReset ?? AutoOffsetReset.Latest; init => ChosenReset = value; }
+    public AutoOffsetReset AutoOffsetReset
+    {
+        get => ChosenReset ?? AutoOffsetReset.Latest with { IsUnset = true };
+        init => ChosenReset = value.IsUnset ? null : value;
+    }
 
-    /// <summary>Null if <c>auto.offset.reset</c> is not set. Then a hosted consumer applies <c>latest</c> only to its group's first start.</summary>
+    /// <summary>Null if <c>auto.offset.reset</c> is not set.</summary>
     internal AutoOffsetReset? ChosenReset { get; private init; }
 
     /// <summary><c>enable.auto.commit</c></summary>
@@ -128,8 +136,8 @@ public record ConsumerOptions : ClientOptions
     /// <summary><c>check.crcs</c></summary>
     public bool CheckCrcs { get; init; } = true;
 
-    /// <summary><c>isolation.level</c></summary>
-    public IsolationLevel IsolationLevel { get; init; } = IsolationLevel.ReadUncommitted;
+    /// <summary><c>isolation.level</c>. Unlike in Java, the default skips aborted transactions, and waits for open ones.</summary>
+    public IsolationLevel IsolationLevel { get; init; } = IsolationLevel.ReadCommitted;
 
     /// <summary><c>allow.auto.create.topics</c>: whether reading a topic that does not exist creates it, if the broker allows that.</summary>
     public bool AllowAutoCreateTopics { get; init; }
@@ -151,8 +159,8 @@ public record ConsumerOptions : ClientOptions
     /// <summary>Tests lower it to fill the buffer with a few records.</summary>
     internal int MinBufferBytes { get; init; } = Fetching.FetchBudget.MinBytes;
 
-    /// <summary>Decides instead of <see cref="AutoOffsetReset"/>, if there is one.</summary>
-    internal IResetPolicy? ResetPolicy { get; init; }
+    /// <summary>Applies <see cref="AutoOffsetReset"/> for one consumer, which creates its own policy if this is null.</summary>
+    internal ResetPolicy? ResetPolicy { get; init; }
 
     /// <summary>Narrows a subscription by pattern, for a hosted consumer with dead letters.</summary>
     internal Func<string, bool>? TopicFilter { get; init; }

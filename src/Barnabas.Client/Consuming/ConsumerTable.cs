@@ -19,7 +19,8 @@ internal static class ConsumerTable
         new("partition.assignment.strategy", static options => string.Join(',', options.PartitionAssignmentStrategy.Select(AssignorNames.NameOf)), static (options, value) => options with { PartitionAssignmentStrategy = AssignorNames.Parse(value) }),
         Bind<ConsumerOptions>.Int("session.timeout.ms", static options => options.SessionTimeoutMs, static (options, value) => options with { SessionTimeoutMs = value }),
         Bind<ConsumerOptions>.Int("heartbeat.interval.ms", static options => options.HeartbeatIntervalMs, static (options, value) => options with { HeartbeatIntervalMs = value }),
-        Bind<ConsumerOptions>.Text("auto.offset.reset", static options => options.AutoOffsetReset.ToString(), static (options, value) => options with { AutoOffsetReset = AutoOffsetReset.Parse(value) }),
+        Bind<ConsumerOptions>.Text("auto.offset.reset", static options => options.AutoOffsetReset.ToString(), static (options, value) => options with { AutoOffsetReset = AutoOffsetReset.Parse(value) })
+            with { IsExplicit = static options => options.ChosenReset is not null },
         Bind<ConsumerOptions>.Flag("enable.auto.commit", static options => options.EnableAutoCommit, static (options, value) => options with { EnableAutoCommit = value }),
         Bind<ConsumerOptions>.Flag("enable.auto.offset.store", static options => options.EnableAutoOffsetStore, static (options, value) => options with { EnableAutoOffsetStore = value }),
         Bind<ConsumerOptions>.Int("auto.commit.interval.ms", static options => options.AutoCommitIntervalMs, static (options, value) => options with { AutoCommitIntervalMs = value }),

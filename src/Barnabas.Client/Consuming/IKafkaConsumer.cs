@@ -175,6 +175,10 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// </summary>
     /// <remarks>
     /// <para>
+    /// This call also commits the records of the last poll, so make it only after you have handled them. Disposing
+    /// commits only earlier records, because an exception may have interrupted the handling.
+    /// </para>
+    /// <para>
     /// Closing does not overwrite an offset that you have committed, unless you have asked for more records since.
     /// </para>
     /// <para>

@@ -47,6 +47,8 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     /// <exception cref="ClientConfigurationException">An option cannot be used.</exception>
     public KafkaConsumer(ConsumerOptions options)
     {
+        ResetPolicy resets = options.ResetPolicy ?? new(options.ChosenReset);
+        options = options with { ResetPolicy = resets };
         _options = options;
         _logger = options.Logging.CreateLogger<KafkaConsumer<TKey, TValue>>();
         ConsumerTable.Table.Start(options, _logger);
@@ -61,6 +63,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _cluster = new(options, new Random(random.Next()), options.AllowAutoCreateTopics, isUnused: wanted.IsUnused);
         _pusher = new(options, _cluster, _metrics.Pushed.All, _logger);
         _wakeups = new(options, _poll, _cluster);
+        _cluster.Updated += () => resets.OnMetadata(_cluster.View);
         // New metadata may have topics that match a subscribed pattern, or errors that a poll has to throw.
         _cluster.Updated += _poll.Signal;
         _cluster.Refused += _poll.Signal;
@@ -316,26 +319,29 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     public Task CloseAsync(TimeSpan timeout) => CloseAsync(new CloseOptions { Timeout = timeout });
 
     /// <inheritdoc/>
-    public Task CloseAsync(CloseOptions options) => CloseAsync(options, endsInSilence: false);
+    public Task CloseAsync(CloseOptions options) => CloseAsync(options, isDisposal: false);
 
-    /// <summary>Closes the consumer, like <see cref="CloseAsync(TimeSpan)"/> with a timeout of 30 seconds.</summary>
+    /// <summary>
+    /// Closes the consumer, like <see cref="CloseAsync(TimeSpan)"/> with a timeout of 30 seconds. It does not commit the records of
+    /// the last poll, because an exception may have interrupted their handling.
+    /// </summary>
     /// <remarks>
     /// If no broker responds for 5 to 10 seconds, the consumer gives up its last commit, and logs an error.
     /// </remarks>
-    public async ValueTask DisposeAsync() => await CloseAsync(new CloseOptions(), endsInSilence: true).ConfigureAwait(false);
+    public async ValueTask DisposeAsync() => await CloseAsync(new CloseOptions(), isDisposal: true).ConfigureAwait(false);
 
     /// <summary>Like <see cref="DisposeAsync"/>, for callers that cannot await it; blocks.</summary>
     public void Dispose() => Blocking.Dispose(this);
 
-    private Task CloseAsync(CloseOptions options, bool endsInSilence) =>
-        _user.CloseAsync(() => CloseOnceAsync(options, endsInSilence), failure => ConsumerLog.CloseFailed(_logger, failure));
+    private Task CloseAsync(CloseOptions options, bool isDisposal) =>
+        _user.CloseAsync(() => CloseOnceAsync(options, isDisposal), failure => ConsumerLog.CloseFailed(_logger, failure));
 
-    private async Task CloseOnceAsync(CloseOptions options, bool endsInSilence)
+    private async Task CloseOnceAsync(CloseOptions options, bool isDisposal)
     {
         // Interrupts a poll in progress.
         _poll.Signal();
         using var bound = _options.Time.Limit(options.Timeout);
-        using var silence = endsInSilence
+        using var silence = isDisposal
             ? new SilenceTimeout(_options.Time, () => _cluster.Responses, () => _commits.Finished < _commits.Begun || _wakeups.IsInCall, bound)
             : null;
         using CancellationTokenRegistration end = bound.Token.UnsafeRegister(static wakeups => ((CallInterrupts)wakeups!).End(), _wakeups);
@@ -345,8 +351,13 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
             if (isAlone)
             {
                 _reader.Settle();
+                if (isDisposal)
+                {
+                    _autoCommit.OnDisposing();
+                }
+
                 _autoCommit.Begin();
-                if (!await _commits.EndAsync(bound.Token).ConfigureAwait(false) && endsInSilence)
+                if (!await _commits.EndAsync(bound.Token).ConfigureAwait(false) && isDisposal)
                 {
                     ConsumerLog.LastCommitAbandoned(_logger, _options.GroupId);
                 }

@@ -35,7 +35,7 @@ internal sealed class RecordSource<TKey, TValue>(
             return ConsumerRecords<TKey, TValue>.Empty;
         }
 
-        autoCommit.OnReturned();
+        autoCommit.OnReturned(read);
         telemetry.OnPolled(read, start);
         metrics.OnPolled(read.Count);
         return interceptors.OnConsume(read);

@@ -1,8 +1,10 @@
+using Barnabas.Client.Records;
+
 namespace Barnabas.Client.Producing;
 
 /// <summary>
-/// The records that wait without their <c>Send</c> during one call of a hosted service's handler. The service commits when
-/// the call ends, so it first waits until these records are in the buffer. Thread-safe.
+/// The unfinished work of <c>Send</c> during one call of a hosted service's handler. The service commits when the call ends, so it
+/// first waits until each record is in the buffer, and each record without a callback is acknowledged. Thread-safe.
 /// </summary>
 internal sealed class HandlerSends : IDisposable
 {
@@ -19,8 +21,20 @@ internal sealed class HandlerSends : IDisposable
     /// <summary>Applies to the rest of the calling async method, and to the code that this method calls.</summary>
     public static HandlerSends Begin() => Current.Value = new HandlerSends();
 
+    /// <summary>Returns a receiver for a record's outcome, which the service awaits; null if the caller is not part of a running handler.</summary>
+    public static TaskCompletionSource<RecordMetadata>? AddDelivery()
+    {
+        if (Current.Value is null)
+        {
+            return null;
+        }
+
+        var delivery = new TaskCompletionSource<RecordMetadata>(TaskCreationOptions.RunContinuationsAsynchronously);
+        return TryAdd(delivery.Task) ? delivery : null;
+    }
+
     /// <summary>Returns false if the caller is not part of a running handler.</summary>
-    public static bool TryAdd(Task appending)
+    public static bool TryAdd(Task work)
     {
         if (Current.Value is not { } sends)
         {
@@ -31,7 +45,7 @@ internal sealed class HandlerSends : IDisposable
         {
             if (!sends._hasEnded)
             {
-                (sends._waiting ??= []).Add(appending);
+                (sends._waiting ??= []).Add(work);
             }
 
             return !sends._hasEnded;

@@ -51,17 +51,22 @@ public interface IKafkaProducer<TKey, TValue> : ITransactionalProducer, IAsyncDi
     /// <para>
     /// Inside a callback of the same producer, the record waits without its caller. So does a record that would block
     /// more than 256 threads of the pool for metadata, except in a transaction. If such a record fails, the failure
-    /// goes to its callback, and a hosted service treats it as an exception of the handler that has sent it. Elsewhere,
-    /// without a callback, <see cref="FlushAsync"/> or the closing throws.
+    /// goes to its callback, and a hosted service treats it as an exception of the handler that has sent it.
     /// </para>
     /// </remarks>
     /// <param name="record">Must not be changed before the call returns.</param>
-    /// <param name="callback">Receives the outcome, in the order of the sends to a partition.</param>
+    /// <param name="callback">
+    /// Receives the outcome, in the order of the sends to a partition. Without a callback, the next <see cref="FlushAsync"/> or
+    /// the closing throws a failure. In a hosted service's handler, the service waits for the record, and treats its failure as
+    /// an exception of that handler.
+    /// </param>
     /// <exception cref="KafkaException">As for <see cref="SendAsync"/>, if the record fails before the call returns.</exception>
     void Send(ProducerRecord<TKey, TValue> record, DeliveryCallback? callback = null);
 
     /// <summary>Sends all buffered records without lingering. Completes when every earlier send has succeeded or failed.</summary>
-    /// <exception cref="KafkaException">A record without a callback never reached the buffer, and its <see cref="Send"/> could not throw.</exception>
+    /// <exception cref="KafkaException">
+    /// A record without a callback has failed since the last flush. In a transaction, the commit throws instead.
+    /// </exception>
     Task FlushAsync(CancellationToken cancellation = default);
 
     /// <summary>Returns a topic's partitions from the metadata; waits for the metadata for up to <c>max.block.ms</c>.</summary>

@@ -66,7 +66,8 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         // A few more requests than allowed for records: those for metadata and a producer id share the connections, and must not take the place of records.
         _cluster = new(options, new Random(random.Next()), allowAutoCreation: true, options.MaxInFlightRequestsPerConnection + 3, _accumulator.ShrinkIfIdle);
         _appender = new(options, _cluster, _accumulator, Partitioner, _closing.Token);
-        _reporter = new(_interceptors.OnAcknowledgement, _logger);
+        // In a transaction, the commit throws the failure.
+        _reporter = new(_interceptors.OnAcknowledgement, _logger) { OnUnnoticed = options.TransactionalId is null ? _unnoticed.Add : null };
         _telemetry = new(options);
         _metrics = new(options, _accumulator.Memory, _telemetry, NowMs);
         _pusher = new(options, _cluster, _metrics.Pushed.All, _logger);
@@ -142,19 +143,22 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         }
 
         record = _interceptors.OnSend(record);
-        object? receiver = _telemetry.Begin(ref record, callback);
+        var delivery = callback is null && _transactions is null ? HandlerSends.AddDelivery() : null;
+        object? receiver = _telemetry.Begin(ref record, (object?)callback ?? delivery);
         Task? appending = null;
         try
         {
             appending = Append(record, receiver, isBounded: false, CancellationToken.None, out int? copiedBytes);
             if (!appending.IsCompletedSuccessfully && BlockOrDetach(record, appending, copiedBytes) is { } detached)
             {
-                bool isWatched = HandlerSends.TryAdd(detached) || callback is not null;
+                bool isWatched = HandlerSends.TryAdd(detached) || callback is not null || delivery is not null;
                 _ = ReportIfUnsentAsync(UnsentRecord.MetadataOf(record), receiver, detached, isWatched);
             }
         }
         catch (Exception e)
         {
+            // The caller gets the failure, so its service has nothing to wait for.
+            delivery?.TrySetResult(default);
             Fail(record, receiver, e, failsTransaction: appending is null);
             throw;
         }
@@ -188,6 +192,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
     {
         long noticed = _unnoticed.Noticed;
         await DrainAsync(cancellation).ConfigureAwait(false);
+        await HandlerSends.WaitAsync(cancellation).ConfigureAwait(false);
         _unnoticed.ThrowIfAnySince(noticed);
     }
 
@@ -267,6 +272,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
     /// <summary>
     /// Sends the remaining records and closes the producer, like <see cref="CloseAsync"/> without a timeout.
     /// </summary>
+    /// <exception cref="KafkaException">As for <see cref="FlushAsync"/>. The producer is closed all the same.</exception>
     public async ValueTask DisposeAsync() => await CloseAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(false);
 
     /// <summary>Like <see cref="DisposeAsync"/>, for callers that cannot await it: blocks until the remaining records are sent.</summary>

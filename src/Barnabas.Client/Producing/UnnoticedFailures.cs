@@ -3,7 +3,7 @@ using Barnabas.Client.Errors;
 namespace Barnabas.Client.Producing;
 
 /// <summary>
-/// Remembers that a record without a callback failed before it reached the buffer, although its <c>Send</c> had returned.
+/// Remembers that a record without a callback failed after its <c>Send</c> had returned.
 /// The flushes in progress throw that failure, or else the next flush or the closing does. Thread-safe.
 /// </summary>
 internal sealed class UnnoticedFailures

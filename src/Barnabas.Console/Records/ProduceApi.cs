@@ -15,6 +15,8 @@ namespace Barnabas.WebConsole.Records;
 /// <summary>The calls that write a record, as given bytes or encoded with a registered schema. Stateless.</summary>
 internal static class ProduceApi
 {
+    private const string RawAdvice = "Select \"Send without checking\" to send the record as it is.";
+
     private static readonly TimeSpan SampleTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Sends once, with acks=all. A key is placed as by <see cref="KeyPlacement"/>.</summary>
@@ -26,10 +28,10 @@ internal static class ProduceApi
         {
             Partition = record.Partition is { } index ? RecordApi.Pick(all, index).Index : null,
             IsRaw = !record.CheckSchemas,
-            ChecksBytes = true,
             Sample = await SampleAsync(call, record, all),
             BeforeParsing = schema => schema.ParseWithin(call.SchemaMemory),
-            RawAdvice = "Select \"Send without checking\" to send the record as it is.",
+            RawAdvice = RawAdvice,
+            BytesAdvice = RawAdvice,
             HashChoice = "the field \"Partition\"",
             TypeChoice = static part => $"the fields for the {part}'s version and message",
         };
@@ -216,7 +218,7 @@ internal static class ProduceApi
         }
     }
 
-    /// <summary>With a schema, the key or the value is JSON in UTF-8. Callers of 0.5.0 do not ask for the checks.</summary>
+    /// <summary>With a schema, the key or the value is JSON in UTF-8.</summary>
     internal sealed record NewRecord(
         byte[]? Value,
         byte[]? Key = null,
@@ -224,7 +226,7 @@ internal static class ProduceApi
         FoundRecord.Header[]? Headers = null,
         SchemaChoice? KeySchema = null,
         SchemaChoice? ValueSchema = null,
-        bool CheckSchemas = false);
+        bool CheckSchemas = true);
 
     internal sealed record SchemaChoice(string Subject, int? Version = null, string? Message = null);
 }

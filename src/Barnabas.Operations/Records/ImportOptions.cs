@@ -32,14 +32,12 @@ internal sealed record ImportOptions(string Topic)
     /// <summary>The same for the values.</summary>
     public string? ValueType { get; init; }
 
-    /// <summary>
-    /// Whether exact bytes are refused unless they name a schema of the topic. Otherwise they only cause a warning,
-    /// because scripts for 0.5.0 copy such records.
-    /// </summary>
-    public bool ChecksBytes { get; init; }
-
     /// <summary>How the front end's user sets <see cref="IsRaw"/>.</summary>
     public string RawAdvice { get; init; } = "Add --raw to send the text as it is.";
+
+    /// <summary>What the front end's user can do about exact bytes that name no schema of the topic.</summary>
+    public string BytesAdvice { get; init; } =
+        "To convert such records, export them with 'consume --decode'. Add --raw to send the bytes as they are.";
 
     /// <summary>How the front end's user chooses a key's partition.</summary>
     public string HashChoice { get; init; } = "--partitioner or --partition";

@@ -306,14 +306,15 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         {
             CheckSubject(bytes, headers);
         }
-        else if (!options.IsRaw && options.ChecksBytes && schemas?.Outage is not null)
+        else if (!options.IsRaw && schemas?.Outage is not null
+            && (options.RequiresRegistry || TryFrame(bytes, headers, out _) || NamesSchemas != false))
         {
             throw RegistryIsDown();
         }
         else if (!options.IsRaw && schemas is { LacksSubject: true } && Format is { Types: [_, ..], HasPlain: false }
             && !TryFrame(bytes, headers, out _))
         {
-            RefuseOrWarn($"{_name} names no schema, unlike the topic's newest {_name}s, so consumers may fail to decode it.");
+            throw Undecodable($"names no schema, unlike the topic's newest {_name}s");
         }
 
         return bytes;
@@ -445,19 +446,12 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             || schemas!.Find(framed.Id) is not { } schema
             || !(schemas.IsInSubject(framed.Id, schema) || Format.Borrows(framed.Id)))
         {
-            RefuseOrWarn($"{_name} names no schema of {schemas!.Subject}, so consumers may fail to decode it.");
+            throw Undecodable($"names no schema of {schemas!.Subject}");
         }
     }
 
-    private void RefuseOrWarn(string problem)
-    {
-        if (options.ChecksBytes)
-        {
-            throw new FormatException($"its {problem} {RawAdvice}");
-        }
-
-        warn($"A {problem} Its bytes are sent unchanged. To convert such records, export them with 'consume --decode'.");
-    }
+    private FormatException Undecodable(string problem) =>
+        new($"its {_name} {problem}, so consumers may fail to decode it. {options.BytesAdvice}");
 
     /// <summary>Null if the bytes name no known schema.</summary>
     private bool? Decodes(byte[] bytes, Headers headers)

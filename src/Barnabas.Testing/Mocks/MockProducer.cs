@@ -25,6 +25,7 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
     private readonly Dictionary<TopicPartition, OffsetAndMetadata> _offsets = [];
     private Dictionary<TopicPartition, OffsetAndMetadata>? _openOffsets;
     private int _begun;
+    private KafkaException? _unnoticed;
 
     /// <summary>Chooses the partition of a record that does not name one. If null, it is 0.</summary>
     public Func<ProducerRecord<TKey, TValue>, int>? Partitioner { get; init; }
@@ -107,6 +108,7 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
             _committed.Clear();
             _offsets.Clear();
             _begun = 0;
+            _unnoticed = null;
         }
     }
 
@@ -155,7 +157,7 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
         }
     }
 
-    /// <summary>Completes all pending sends.</summary>
+    /// <summary>Completes all pending sends. As in the real producer, it throws the failure of a send without a callback.</summary>
     public Task FlushAsync(CancellationToken cancellation = default)
     {
         if (FlushException is { } failure)
@@ -168,7 +170,7 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
             // Continue with the next send.
         }
 
-        return Task.CompletedTask;
+        return Interlocked.Exchange(ref _unnoticed, null) is { } unnoticed ? Task.FromException(unnoticed) : Task.CompletedTask;
     }
 
     public Task InitTransactionsAsync(CancellationToken cancellation = default) => Task.CompletedTask;
@@ -229,6 +231,7 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
         {
             RequireTransaction();
             _openOffsets = null;
+            _unnoticed = null;
         }
 
         return Task.CompletedTask;
@@ -282,6 +285,10 @@ public sealed class MockProducer<TKey, TValue>(bool autoComplete = true) : IKafk
             {
                 offset = _ends.GetValueOrDefault(next.Partition);
                 _ends[next.Partition] = offset + 1;
+            }
+            else if (next.Callback is null)
+            {
+                _unnoticed ??= error;
             }
         }
 

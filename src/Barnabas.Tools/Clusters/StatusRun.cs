@@ -77,6 +77,10 @@ internal static class StatusRun
         bool IsOver() => run.Context.Time.GetElapsedTime(start).TotalMilliseconds >= waitMs;
     }
 
+    /// <summary>Returns the exit code of a single check. The caller may know of a problem that the brokers have not noticed yet.</summary>
+    public static int ExitCodeOf(ClusterStatus? status, bool hasProblem) =>
+        (int)(status is not null && hasProblem ? Verdict.Unhealthy : VerdictOf(status));
+
     /// <summary>Returns the exit code of a wait, and explains a 0 beside warnings. Null stands for no response.</summary>
     public static int EndWait(Invocation run, ClusterStatus? status)
     {

@@ -189,11 +189,15 @@ internal sealed class Connection
     public Task<ProducerOptions> ProducerOptionsAsync(Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation) =>
         CheckedAsync(ProducerOptions.FromProperties(KeysOf(ClientKind.Producer, WithServers(properties, parsed), parsed), context.Logging), "", parsed, context, cancellation);
 
-    /// <summary>Options of a tool's consumer. Like Apache's tools, and unlike our client, it lets the broker create a topic that does not exist.</summary>
+    /// <summary>
+    /// Options of a tool's consumer. Like Apache's tools, and unlike our client, it lets the broker create a topic that does not exist,
+    /// and reads uncommitted records.
+    /// </summary>
     public Task<ConsumerOptions> ConsumerOptionsAsync(Dictionary<string, string> properties, ParseResult parsed, ToolContext context, CancellationToken cancellation)
     {
         properties.TryAdd("allow.auto.create.topics", "true");
-        var options = ConsumerOptions.FromProperties(KeysOf(ClientKind.Consumer, WithServers(properties, parsed), parsed), context.Logging);
+        var given = KeysOf(ClientKind.Consumer, WithServers(properties, parsed), parsed);
+        var options = ConsumerOptions.FromProperties([new("isolation.level", "read_uncommitted"), .. given], context.Logging);
 
         // No tool stores offsets itself, so an application's file would otherwise make it commit nothing.
         return CheckedAsync(options with { EnableAutoOffsetStore = true }, "", parsed, context, cancellation);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Tools.Running;
@@ -9,7 +8,7 @@ namespace Barnabas.Tools.Consuming;
 /// <summary>Tells of records that are deleted before <c>barnabas consume</c> reaches them. Owned by one run.</summary>
 /// <param name="error">Receives a line for each gap.</param>
 /// <param name="promised">What the output has to contain, or null if it has no end.</param>
-internal sealed class MissedRecords(TextWriter error, ConsumeRange? promised) : IResetPolicy
+internal sealed class MissedRecords(TextWriter error, ConsumeRange? promised) : ResetPolicy(AutoOffsetReset.Earliest)
 {
     private readonly ConcurrentQueue<PositionReset> _resets = new();
     private bool _isIncomplete;
@@ -17,21 +16,12 @@ internal sealed class MissedRecords(TextWriter error, ConsumeRange? promised) : 
     /// <summary>May be set until the consumer is given its partitions.</summary>
     public ConsumeRange? Promised { get; set; } = promised;
 
-    public AutoOffsetReset PlaceOf(TopicPartition partition, ResetCause cause) => AutoOffsetReset.Earliest;
-
-    public void OnReset(PositionReset reset)
+    public override void OnReset(PositionReset reset)
     {
         if (reset.Cause != ResetCause.NoOffset && (Promised is null || reset.From < Promised.Ends.GetValueOrDefault(reset.Partition)))
         {
             _resets.Enqueue(reset);
         }
-    }
-
-    public bool OnCommitted(
-        IReadOnlyCollection<TopicPartition> partitions, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets) => false;
-
-    public void OnGroupOffsets(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
-    {
     }
 
     /// <summary>Call before the records of a poll are printed.</summary>

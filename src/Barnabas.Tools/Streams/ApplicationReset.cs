@@ -32,6 +32,11 @@ internal sealed class ApplicationReset(StreamsResetTool flags, Invocation run, I
         HashSet<string> existing = [.. (await admin.ListTopicsAsync(cancellation: run.Cancellation).ConfigureAwait(false)).Select(static topic => topic.Name)];
         string[]? chosen = run.Has(flags.InternalTopics) ? StreamsResetTool.TopicsOf(run, flags.InternalTopics) : null;
         string[] deleted = InternalTopics.ToDelete(application, existing, [.. _input, .. _intermediate], chosen);
+        if (chosen is null && deleted.Length > 0)
+        {
+            deleted = await WithoutOtherApplicationsAsync(deleted).ConfigureAwait(false);
+        }
+
         var plan = await PlanAsync(existing).ConfigureAwait(false);
         if (hasMembers)
         {
@@ -61,10 +66,29 @@ internal sealed class ApplicationReset(StreamsResetTool flags, Invocation run, I
 
     private static string ListOf(string[] topics) => $"[{string.Join(", ", topics)}]";
 
+    /// <summary>Leaves out the topics that may belong to an application such as billing-v2, in a reset of billing, and names them.</summary>
+    private async Task<string[]> WithoutOtherApplicationsAsync(string[] inferred)
+    {
+        var groups = await admin.ListGroupsAsync(cancellation: run.Cancellation).ConfigureAwait(false);
+        string[] ids = [.. groups.Select(static group => group.GroupId)];
+        var byOwner = inferred.ToLookup(topic => InternalTopics.OwnerOf(topic, application, ids));
+        foreach (var others in byOwner.Where(topics => topics.Key != application))
+        {
+            run.Context.Error.WriteLine($"Keeping {ListOf([.. others])}, which may be the state of the application {others.Key}. "
+                + $"If a topic belongs to {application}, name it with --internal-topics.");
+            foreach (string topic in others)
+            {
+                _actions.Add("keep", topic, null, null);
+            }
+        }
+
+        return [.. byOwner[application]];
+    }
+
     private async Task<Plan> PlanAsync(HashSet<string> existing)
     {
-        var consumer = ConsumerOptions.FromProperties(
-            properties.Where(static pair => pair.Key is "isolation.level" or "auto.offset.reset").ToDictionary(), run.Context.Logging);
+        var given = properties.Where(static pair => pair.Key is "isolation.level" or "auto.offset.reset");
+        var consumer = ConsumerOptions.FromProperties([new("isolation.level", "read_uncommitted"), .. given], run.Context.Logging);
         var offsets = new OffsetLookup(admin, new ListOffsetsOptions { IsolationLevel = consumer.IsolationLevel }, run.Cancellation);
         var scenario = new InputOffsets(flags, run, offsets, application, consumer.AutoOffsetReset);
         var input = await scenario.PlanAsync(await PartitionsAsync(_input.Intersect(existing)).ConfigureAwait(false)).ConfigureAwait(false);

@@ -31,6 +31,11 @@ internal static partial class InternalTopics
         return chosen ?? inferred;
     }
 
+    /// <summary>The group with the longest id that could have named one of the application's topics, or else the application.</summary>
+    public static string OwnerOf(string topic, string application, IEnumerable<string> groups) => groups
+        .Where(group => group.Length > application.Length && IsOf(group, topic) && !Suffixes.Contains(topic[group.Length..]))
+        .MaxBy(static group => group.Length) ?? application;
+
     /// <summary>The internal topics of a group's topology. Its members chose these names, so each must also look like one of the application's.</summary>
     public static IEnumerable<string> Of(StreamsGroupDescription group) => group.Subtopologies
         .SelectMany(static part => part.RepartitionSourceTopics.Concat(part.StateChangelogTopics))

@@ -3,6 +3,7 @@ using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -67,7 +68,7 @@ internal sealed class TopicChanges(TopicsTool flags, Invocation run, IAdminClien
 
     public async Task DeleteAsync()
     {
-        string[] topics = await ExistingAsync().ConfigureAwait(false);
+        string[] topics = WithoutClusterTopics(await ExistingAsync().ConfigureAwait(false));
         if (topics.Length > 0)
         {
             var outcomes = await admin.DeleteTopicsAsync(topics, cancellation: run.Cancellation).ConfigureAwait(false);
@@ -103,6 +104,21 @@ internal sealed class TopicChanges(TopicsTool flags, Invocation run, IAdminClien
         string wanted = TopicSelection.WithLiteralNames(expression);
         string[] topics = await TopicSelection.FindAsync(admin, wanted, excludeInternal: false, run.Cancellation).ConfigureAwait(false);
         return topics.Length > 0 || run.Has(flags.IfExists) ? topics : throw new TopicException($"Topic '{expression}' does not exist as expected");
+    }
+
+    /// <summary>Leaves out the topics that the cluster depends on, such as the schema registry's, unless the user has named them.</summary>
+    private string[] WithoutClusterTopics(string[] matching)
+    {
+        var named = TopicSelection.NamesIn(run.Require(flags.Topic));
+        string[] kept = [.. matching.Except(named).Where(static topic => InternalTopic.WarningFor(topic) is not null)];
+        foreach (string topic in kept)
+        {
+            run.Context.Error.WriteLine($"Keeping {topic}, which is deleted only by its name. {InternalTopic.WarningFor(topic)}");
+        }
+
+        return kept.Length == 0 || kept.Length < matching.Length || run.Has(flags.IfExists)
+            ? [.. matching.Except(kept)]
+            : throw new TopicException($"Topic '{run.Require(flags.Topic)}' matches no topic that a pattern may delete");
     }
 
     private ImmutableArray<ImmutableArray<int>> Assignments()

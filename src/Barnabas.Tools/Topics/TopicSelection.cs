@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
@@ -48,19 +47,21 @@ internal static class TopicSelection
     /// For commands that change topics. Escapes the dots of each legal name in the list, so that orders.eu does not also
     /// mean orders-eu. Any other item stays a pattern.
     /// </summary>
-    public static string WithLiteralNames(string text)
+    public static string WithLiteralNames(string text) =>
+        string.Join(',', ItemsOf(text).Select(static item => item.IsName ? Regex.Escape(item.Text) : item.Text));
+
+    /// <summary>The items of the list that are names, and not patterns.</summary>
+    public static IEnumerable<string> NamesIn(string text) => ItemsOf(text).Where(static item => item.IsName).Select(static item => item.Text);
+
+    private static IEnumerable<(string Text, bool IsName)> ItemsOf(string text)
     {
-        var result = new StringBuilder();
         int depth = 0;
         foreach (string item in Bare(text).Split(',', '|'))
         {
             // An alternative in brackets is a part of a pattern.
-            bool isName = depth == 0 && TopicName.Fault(item) is null;
-            result.Append(isName ? Regex.Escape(item) : item).Append(',');
+            yield return (item, depth == 0 && TopicName.Fault(item) is null);
             depth += item.AsSpan().CountAny('(', '[') - item.AsSpan().CountAny(')', ']');
         }
-
-        return result.ToString(0, result.Length - 1);
     }
 
     private static string Bare(string text) => text.Trim().Replace(" ", "", StringComparison.Ordinal).Trim('"', '\'');

@@ -51,7 +51,7 @@ public sealed class EarlierClusterTests
 
     private static async Task<object> ObserveAsync(EarlierCluster cluster, AdminClient admin, string fact)
     {
-        ConsumerOptions anonymous = cluster.Connect(new ConsumerOptions());
+        ConsumerOptions anonymous = cluster.Connect(new ConsumerOptions { IsolationLevel = IsolationLevel.ReadUncommitted });
         ConsumerOptions committed = anonymous with { IsolationLevel = IsolationLevel.ReadCommitted };
         ConsumerOptions reader = anonymous with
         {

@@ -45,7 +45,11 @@ public sealed class FailureRuleTests(Cluster cluster)
     public async Task The_position_after_a_transaction_marker_is_committed(bool isTransactional)
     {
         string topic = await cluster.NewTopicAsync();
-        await using var service = new Instance(_kafka, _group) { Transactions = isTransactional ? static options => options : null };
+        await using var service = new Instance(_kafka, _group)
+        {
+            Consumer = static options => options with { IsolationLevel = IsolationLevel.ReadUncommitted },
+            Transactions = isTransactional ? static options => options : null,
+        };
         await service.StartBatchesAsync(Instance.Reading(topic), (records, _) => _ledger.Add(service, records));
         await using var producer = _kafka.CreateProducer<string, string>(new() { TransactionalId = cluster.NewName("writer") });
         await producer.InitTransactionsAsync();

@@ -1,6 +1,7 @@
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Hosting.Tests.Consuming;
 
@@ -37,6 +38,26 @@ public sealed class ForwardingTests(Cluster cluster)
         Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => service.Ended);
         Assert.Contains($"Partition 1 of {output} is not in the metadata", failure.ToString());
         Assert.True(returned == 0 || concurrency > ThreadLoan.MaxThreads, $"{returned} sends have returned");
+        Assert.Equal(0, await cluster.Kafka.CommittedAsync(group, input) ?? 0);
+    }
+
+    [Fact]
+    public async Task Service_stops_and_commits_nothing_if_the_broker_refuses_its_output()
+    {
+        string input = await cluster.NewTopicAsync(), output = cluster.NewName("small"), group = cluster.NewName("group");
+        await cluster.Kafka.CreateTopicAsync(output, 1, ("max.message.bytes", "1000"));
+        await using var forwarder = cluster.Kafka.CreateProducer<string, string>();
+        await forwarder.SendAsync(new(input, "k", new string('x', 2000)));
+        await using var service = new Instance(cluster.Kafka, group);
+
+        await service.StartAsync(Instance.Reading(input), (record, _) =>
+        {
+            forwarder.Send(new(output, record.Key, record.Value));
+            return Task.CompletedTask;
+        });
+
+        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => service.Ended);
+        Assert.Equal(ErrorCode.MessageTooLarge, Assert.IsAssignableFrom<KafkaException>(failure.GetBaseException()).Code);
         Assert.Equal(0, await cluster.Kafka.CommittedAsync(group, input) ?? 0);
     }
 

@@ -17,4 +17,9 @@ public sealed class BoundConsumerOptionsTests
 
         Assert.Equal((commitsAutomatically, true), (bound.EnableAutoCommit, bound.EnableAutoOffsetStore));
     }
+
+    /// <summary>A chosen <c>latest</c> would skip a backlog after an invalid offset.</summary>
+    [Fact]
+    public void The_binder_chooses_no_offset_reset() => Assert.Null(
+        new ConfigurationBuilder().AddInMemoryCollection([new("GroupId", "g")]).Build().Get<ConsumerOptions>()!.ChosenReset);
 }

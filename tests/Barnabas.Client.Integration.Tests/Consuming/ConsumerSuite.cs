@@ -204,6 +204,7 @@ public abstract class ConsumerSuite(TargetCluster target) : ClusterSuite(target)
         {
             consumer.Subscribe([topic]);
             await ReadAsync(consumer, 5);
+            await consumer.CloseAsync(Bound);
         }
 
         Assert.Equal(5, (await Admin.ListConsumerGroupOffsetsAsync(group, cancellation: Token))[new(topic, 0)].Value!.Offset);

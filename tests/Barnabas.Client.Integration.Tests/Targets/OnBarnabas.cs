@@ -22,6 +22,8 @@ public static class OnBarnabas
 
     public sealed class StoredOffsets(BarnabasTarget target) : StoredOffsetSuite(target);
 
+    public sealed class Defaults(BarnabasTarget target) : DefaultsSuite(target);
+
     public sealed class Queues(BarnabasTarget target) : ShareConsumerSuite(target);
 
     public sealed class Tables(BarnabasTarget target) : TableSuite(target);

@@ -99,11 +99,11 @@ public sealed class OptionTableTests
             ["client.rack"] = "a",
             ["group.id"] = "g",
             ["group.protocol"] = "consumer",
-            ["isolation.level"] = "read_committed",
+            ["isolation.level"] = "read_uncommitted",
             ["max.poll.records"] = "5",
         };
         var options = ConsumerOptions.FromProperties(properties);
-        Assert.Equal(IsolationLevel.ReadCommitted, options.IsolationLevel);
+        Assert.Equal(IsolationLevel.ReadUncommitted, options.IsolationLevel);
         Assert.Equal(AutoOffsetReset.ByDuration(TimeSpan.FromHours(1)), options.AutoOffsetReset);
         Assert.Equal(properties, options.ToProperties());
     }

@@ -8,7 +8,8 @@ namespace Barnabas.Client.Tests.Configuration;
 public sealed class ReferenceKeyTests
 {
     /// <summary>Where ours is another on purpose.</summary>
-    private static readonly HashSet<string> OtherDefault = ["allow.auto.create.topics", "send.buffer.bytes", "receive.buffer.bytes"];
+    private static readonly HashSet<string> OtherDefault =
+        ["allow.auto.create.topics", "isolation.level", "send.buffer.bytes", "receive.buffer.bytes"];
 
     [Theory]
     [InlineData(ClientKind.Producer)]

@@ -2,9 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Serialization;
-using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Tests.Serialization;
 
@@ -13,8 +11,13 @@ public sealed partial class JsonBaseTypeTests
     private const string Whole = """{"Item":"book","Id":7}""";
 
     private static readonly Placed Order = new(7, "book");
+    private static readonly JsonSerializerOptions Preserving = new() { ReferenceHandler = ReferenceHandler.Preserve };
 
     private interface IEvent;
+
+    [JsonPolymorphic(UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToNearestAncestor)]
+    [JsonDerivedType(typeof(Employee))]
+    private interface INamed;
 
     private interface IHasId
     {
@@ -73,44 +76,59 @@ public sealed partial class JsonBaseTypeTests
     }
 
     [Fact]
-    public void An_interface_with_properties_hides_the_others_and_warns_once()
+    public void An_interface_that_would_hide_properties_is_refused()
     {
-        const string View = """{"Id":7}""";
         var user = new User(7, "secret");
-        var preserving = new JsonSerializerOptions { ReferenceHandler = ReferenceHandler.Preserve };
 
-        AssertHides(View, Serializers.Json<IHasId>(), user);
-        AssertHides(View, Serializers.Json<IPublicUser>(), user);
-        AssertHides(View, Serializers.Json(Generated.Default.IPublicUser), user);
-        AssertHides(View, Serializers.Json<IHasId>(), new Unwritable(7));
-        AssertHides("""{"key":7}""", Serializers.Json<IRenamed>(), Order);
-        AssertHides("""{"$id":"1","Id":7}""", Serializers.Json<IHasId>(preserving), user);
-        AssertHides($$"""{"Users":[{{View}},{{View}}]}""", Serializers.Json<Team>(), new Team([user, user]));
-        AssertHides($$"""{"Users":[{{View}}]}""", Serializers.Json<object>(), new Team([user]));
-        AssertHides($$"""{"Event":{{Whole}}}""", Serializers.Json<IEnvelope>(), new Envelope(Order, "secret"));
+        AssertRefused(Serializers.Json<IHasId>(), user);
+        AssertRefused(Serializers.Json<IPublicUser>(), user);
+        AssertRefused(Serializers.Json(Generated.Default.IPublicUser), user);
+        AssertRefused(Serializers.Json<IHasId>(), new Unwritable(7));
+        AssertRefused(Serializers.Json<IRenamed>(), Order);
+        AssertRefused(Serializers.Json<IHasId>(Preserving), user);
+        AssertRefused(Serializers.Json<Team>(), new Team([user, user]));
+        AssertRefused(Serializers.Json<object>(), new Team([user]));
+        AssertRefused(Serializers.Json<IEnvelope>(), new Envelope(Order, "secret"));
     }
 
     [Fact]
-    public void Nothing_warns_if_the_interface_hides_nothing_or_names_the_type()
+    public void So_is_a_base_class_at_any_depth()
     {
-        using var log = new LogLines { Lowest = LogLevel.Warning };
+        var card = new CardPayment(7, "1234");
 
-        Assert.Equal("""{"key":7}""", Write(Bound(Serializers.Json<IRenamed>(), log), new Paid(7)));
-        Assert.Equal("""{"Id":7,"Hash":"secret"}""", Write(Bound(Serializers.Json<IWholeUser>(), log), new User(7, "secret")));
-        Assert.Empty(log.Texts);
+        AssertRefused(Serializers.Json<Payment>(), card);
+        AssertRefused(Serializers.Json(Generated.Default.Payment), card);
+        AssertRefused(Serializers.Json<List<Payment>>(), [new Payment(1), card]);
+        AssertRefused(Serializers.Json<Dictionary<string, Payment>>(), new() { ["first"] = card });
+        AssertRefused(Serializers.Json<OrderEvent>(), new Settled(7, card));
+        AssertRefused(Serializers.Json(Generated.Default.Settled), new Settled(7, card));
+        AssertRefused(Serializers.Json<Batch>(Preserving), new Batch([Order]));
     }
 
-    private static void AssertHides<T>(string expected, ISerializer<T> serializer, T value)
+    [Fact]
+    public void A_value_is_written_if_it_loses_nothing_or_the_application_has_chosen_the_loss()
     {
-        using var log = new LogLines { Lowest = LogLevel.Warning };
-        ISerializer<T> warning = Bound(serializer, log);
-
-        Assert.All([serializer, warning, warning], one => Assert.Equal(expected, Write(one, value)));
-        Assert.Contains("[JsonDerivedType]", Assert.Single(log.Texts));
+        Assert.Equal("""{"Id":7,"Hash":"secret"}""", Write(Serializers.Json<IWholeUser>(), new User(7, "secret")));
+        Assert.Equal("""{"Cents":7}""", Write(Serializers.Json<Payment>(), new CashPayment(7)));
+        Assert.Equal("""{"Cents":7}""", Write(Serializers.Json(Generated.Default.Payment), new CashPayment(7)));
+        Assert.Equal("""{"Cents":7}""", Write(Serializers.Json<Payment>(), new DiscreetPayment(7, "1234")));
+        Assert.Equal("""{"Name":"ann"}""", Write(Serializers.Json<Person>(), new Employee("ann", 1)));
+        Assert.Equal("""{"Salary":1,"Name":"ann"}""", Write(Serializers.Json<INamed>(), new Manager("ann", 1, 2)));
     }
 
-    private static ISerializer<T> Bound<T>(ISerializer<T> serializer, LogLines log) =>
-        (ISerializer<T>)IWarningSerializer.Bind(serializer, log)!;
+    [Fact]
+    public void A_public_field_is_refused_unless_the_options_include_it()
+    {
+        var withFields = new JsonSerializerOptions { IncludeFields = true };
+
+        var refusal = Assert.Throws<NotSupportedException>(static () => Write(Serializers.Json<List<(int, int)>>(), [(1, 2)]));
+
+        Assert.Contains("would lose its field Item1", refusal.Message);
+        Assert.Equal("""{"Item1":1,"Item2":2}""", Write(Serializers.Json<(int, int)>(withFields), (1, 2)));
+    }
+
+    private static void AssertRefused<T>(ISerializer<T> serializer, T value) =>
+        Assert.Contains("[JsonDerivedType(", Assert.Throws<NotSupportedException>(() => Write(serializer, value)).Message);
 
     private static string Write<T>(ISerializer<T> serializer, T value)
     {
@@ -137,6 +155,24 @@ public sealed partial class JsonBaseTypeTests
 
     private sealed record Envelope(OrderEvent Event, string Token) : IEnvelope;
 
+    private record Payment(int Cents);
+
+    private sealed record CashPayment(int Cents) : Payment(Cents);
+
+    private sealed record CardPayment(int Cents, string Card) : Payment(Cents);
+
+    private sealed record DiscreetPayment(int Cents, [property: JsonIgnore] string Card) : Payment(Cents);
+
+    private sealed record Settled(int Id, Payment Payment) : OrderEvent(Id);
+
+    [JsonPolymorphic(UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType)]
+    [JsonDerivedType(typeof(Person))]
+    private record Person(string Name);
+
+    private record Employee(string Name, int Salary) : Person(Name), INamed;
+
+    private sealed record Manager(string Name, int Salary, int Bonus) : Employee(Name, Salary);
+
     private abstract record Login
     {
         [JsonIgnore]
@@ -151,5 +187,6 @@ public sealed partial class JsonBaseTypeTests
     [JsonSerializable(typeof(IPublicUser))]
     [JsonSerializable(typeof(Batch))]
     [JsonSerializable(typeof(Placed))]
+    [JsonSerializable(typeof(Settled))]
     private sealed partial class Generated : JsonSerializerContext;
 }

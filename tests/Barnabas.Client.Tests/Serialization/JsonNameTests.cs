@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Serialization;
 
 namespace Barnabas.Client.Tests.Serialization;
@@ -13,7 +12,10 @@ public sealed partial class JsonNameTests
     [InlineData("""{"customer":"alice","totalAmount":12.5}""")]
     [InlineData("""{"Customer":"alice","TotalAmount":12.5}""")]
     [InlineData("\uFEFF{\"Customer\":\"alice\",\"TotalAmount\":\"12.5\"}")]
-    public void Names_match_in_any_case(string json)
+    [InlineData("""{"customer":"alice","total_amount":12.5}""")]
+    [InlineData("""{"note":"a-\"b\"","_customer" : "alice","TOTAL-AMOUNT":12.5}""")]
+    [InlineData("""{"customer":"alice","total\u005famount":12.5}""")]
+    public void Names_match_in_any_case_and_style(string json)
     {
         var custom = new JsonSerializerOptions { Converters = { new JsonStringEnumConverter() } };
         Assert.Equal(new Bill("alice", 12.5m), Read(Deserializers.Json<Bill>(custom), json));
@@ -36,6 +38,8 @@ public sealed partial class JsonNameTests
     [InlineData("""{"Customer":"alice","customer":"bob","TotalAmount":1}""")]
     [InlineData("""{"customer":7,"Customer":"alice","TotalAmount":1}""")]
     [InlineData("""{"Customer":"bob","Customer":"alice","TotalAmount":1}""")]
+    [InlineData("""{"Customer":"alice","total_amount":2,"TotalAmount":1}""")]
+    [InlineData("""{"totalAmount":1,"total_amount":2,"_customer":"alice"}""")]
     public void The_exact_name_wins_over_one_in_another_case(string json)
     {
         var bill = new Bill("alice", 1);
@@ -63,49 +67,57 @@ public sealed partial class JsonNameTests
         Assert.Throws<JsonException>(static () => Read(Deserializers.Json<Bill>(), """{"customer":7,"s":1,"S":2}"""));
 
     [Theory]
-    [InlineData("""{"total_amount":12.5}""")]
+    [InlineData("""{"sum":12.5}""")]
     [InlineData("""{"bill":{"Customer":"alice"}}""")]
     public void An_object_without_any_known_property_is_unreadable(string json) => Assert.All(
         [Deserializers.Json<Bill>(), Deserializers.Json<Bill>(JsonSerializerOptions.Web), Deserializers.Json(BillContext.Default.Bill)],
         reader => Assert.Contains("none of the properties of Bill", Assert.Throws<JsonException>(() => Read(reader, json)).Message));
 
-    [Theory]
-    [InlineData("""{"customer":"alice","total_amount":12.5}""", 1)]
-    [InlineData("""{"new":[1],"Customer":"alice"}""", 0)]
-    [InlineData("{}", 0)]
-    [InlineData("null", 0)]
-    public void A_name_in_another_style_causes_one_warning(string json, int warnings)
+    [Fact]
+    public void Names_in_another_style_match_at_any_depth_but_keys_stay()
     {
-        using var log = new LogLines();
-        var exact = Deserializers.Json<Bill>(JsonSerializerOptions.Default);
-        var reader = (IDeserializer<Bill>)IWarningDeserializer.Bind(exact, log, TimeProvider.System)!;
+        const string Json = """
+            {"first_bill":{"total_amount":1},"all-bills":[null,{"total-amount":2}],"by_name":{"total_amount":{"TOTAL_AMOUNT":3}},
+             "last_place":{"row_number":4},"raw_data":{"total_amount":5},"other_data":{"first_bill":[]}}
+            """;
 
-        Read(reader, json);
-        Read(reader, json);
+        Ledger ledger = Read(Deserializers.Json<Ledger>(), Json)!;
 
-        Assert.Equal(warnings, log.Texts.Count);
-        Assert.All(log.Texts, static line => Assert.StartsWith("The JSON property total_amount in bills was ignored", line));
+        Assert.Equal([1, 2, 3], [ledger.FirstBill.TotalAmount, ledger.AllBills[1]!.TotalAmount, ledger.ByName["total_amount"].TotalAmount]);
+        Assert.Equal(new Place(4), ledger.LastPlace);
+        Assert.Equal("""{"total_amount":5}""", ledger.RawData.ToJsonString());
     }
 
     [Fact]
-    public void After_many_values_each_mismatch_still_fails_and_only_a_sample_is_searched_for_another_style()
+    public void A_type_with_separators_reads_names_without_them()
     {
-        using var log = new LogLines();
-        var reader = (IDeserializer<Bill>)IWarningDeserializer.Bind(Deserializers.Json<Bill>(), log, TimeProvider.System)!;
-        for (int i = 0; i <= JsonMismatchWatch.SampleInterval; i++)
-        {
-            Assert.Equal("alice", Read(reader, """{"new":{"a":1},"customer":"alice"}""").Customer);
-            Assert.Throws<JsonException>(() => Read(reader, """{"bill":{"customer":"alice"}}"""));
-        }
-
-        int values = 0;
-        for (; log.Texts.Count == 0 && values <= JsonMismatchWatch.SampleInterval; values++)
-        {
-            Read(reader, """{"customer":"alice","total_amount":12.5}""");
-        }
-
-        Assert.InRange(values, 2, JsonMismatchWatch.SampleInterval);
+        var snake = new JsonSerializerOptions { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
+        Assert.Equal(new Bill("alice", 1), Read(Deserializers.Json<Bill>(snake), """{"customer":"alice","totalAmount":1}"""));
     }
+
+    [Fact]
+    public void The_discriminator_chooses_the_names() =>
+        Assert.Equal(new Outage(7), Read(Deserializers.Json<Signal>(), """{"$type":"outage","node_id":7}"""));
+
+    [Fact]
+    public void Preserved_references_keep_their_names()
+    {
+        var preserving = new JsonSerializerOptions { ReferenceHandler = ReferenceHandler.Preserve };
+        const string Json = """{"$id":"1","$values":[{"$id":"2","row_number":4},{"$ref":"2"}]}""";
+
+        Assert.Equal([4, 4], Read(Deserializers.Json<List<Seat>>(preserving), Json)!.Select(static seat => seat.RowNumber));
+    }
+
+    [Fact]
+    public void Public_fields_are_read() => Assert.Equal((1, 2), Read(Deserializers.Json<(int, int)>(), """{"item1":1,"item_2":2}"""));
+
+    [Theory]
+    [InlineData("""{"total_amount":""")]
+    [InlineData("""{"total_amount":[1}""")]
+    [InlineData("""{"total_amount":1} x""")]
+    [InlineData("""{"total_amount":"much"}""")]
+    public void Malformed_json_in_another_style_is_unreadable(string json) =>
+        Assert.ThrowsAny<JsonException>(() => Read(Deserializers.Json<Bill>(), json));
 
     [Theory]
     [InlineData("""{"customer":"alice"}""", """{"customers":"alice"}""")]
@@ -113,10 +125,7 @@ public sealed partial class JsonNameTests
     public void A_mismatch_that_begins_almost_like_the_sample_fails(string sample, string mismatch)
     {
         var reader = Deserializers.Json<Bill>();
-        for (int i = 0; i <= JsonMismatchWatch.SampleInterval; i++)
-        {
-            Read(reader, sample);
-        }
+        Read(reader, sample);
 
         Assert.Throws<JsonException>(() => Read(reader, mismatch));
         Assert.Equal("alice", Read(reader, sample)?.Customer);
@@ -125,6 +134,15 @@ public sealed partial class JsonNameTests
     private static T Read<T>(IDeserializer<T> reader, string json) => reader.Deserialize(Encoding.UTF8.GetBytes(json), isNull: false, "bills", null);
 
     private sealed record Bill(string Customer, decimal TotalAmount);
+
+    private sealed record Ledger(Bill FirstBill, Bill?[] AllBills, Dictionary<string, Bill> ByName, Place? LastPlace, JsonObject RawData);
+
+    private readonly record struct Place(int RowNumber);
+
+    private sealed class Seat
+    {
+        public int RowNumber { get; set; }
+    }
 
     private sealed record Tick
     {
@@ -148,7 +166,10 @@ public sealed partial class JsonNameTests
 
     [JsonDerivedType(typeof(Ping), "ping")]
     [JsonDerivedType(typeof(Alarm), "alarm")]
+    [JsonDerivedType(typeof(Outage), "outage")]
     private abstract record Signal;
+
+    private sealed record Outage(int NodeId) : Signal;
 
     private sealed record Ping : Signal;
 

@@ -58,6 +58,7 @@ public sealed class RecordContentScreenTests(ShopInBrowser shop)
         {
             value = Convert.FromHexString(Refund),
             headers = new[] { new { key = "__value_schema_id", value = Framed(9999, RefundIndexes) } },
+            checkSchemas = false,
         });
         var tab = await shop.OpenAsync("topic?topic=pasted");
         await PasteAsync("Protobuf", Events.Replace("syntax = \"proto3\"", "edition = \"2023\""));

@@ -55,7 +55,7 @@ public sealed class ExecutableFeatureTests(ShopInBrowser shop)
             Assert.Equal(422, (int)refused.StatusCode);
             await PostAsync($"/api/subject?subject={type}", new { schemaType = type, schema = text, references = Array.Empty<int>() });
             byte[] value = Encoding.UTF8.GetBytes($$"""{"id":"order in {{type}}","state":"PAID"}""");
-            await PostAsync("/api/records?topic=orders", new { value, valueSchema = new { subject = type } });
+            await PostAsync("/api/records?topic=orders", new { value, valueSchema = new { subject = type }, checkSchemas = false });
         }
 
         JsonArray records = (await PostAsync("/api/records/search?topic=orders", new { }))["records"]!.AsArray();

@@ -59,7 +59,7 @@ public sealed partial class HttpBaselineTests
         await NoteAsync("POST", "/compatibility/subjects/orders-value/versions/latest", schema);
         await NoteAsync("POST", "/api/records/search?topic=orders", new { });
         await NoteAsync("POST", "/api/records/tail?topic=orders", new { });
-        await NoteAsync("POST", "/api/records?topic=orders", new { value = "" });
+        await NoteAsync("POST", "/api/records?topic=orders", new { value = "", checkSchemas = false });
         foreach (string path in RegistryReads.Concat(ConsoleReads.Select(static call => $"/api/{call}")).Concat(["/health/live", "/health/ready", "/metrics"]))
         {
             await NoteAsync("GET", path);

@@ -108,7 +108,8 @@ internal sealed class ConfirmedWork(string bootstrap, int partitions)
 
     private async Task<List<(int Partition, long Offset, long Number)>> ReadAllAsync(string topic, CancellationToken bound)
     {
-        await using var uncommitted = new KafkaConsumer<byte[]?, long>(new ConsumerOptions { BootstrapServers = bootstrap });
+        await using var uncommitted = new KafkaConsumer<byte[]?, long>(
+            new ConsumerOptions { BootstrapServers = bootstrap, IsolationLevel = IsolationLevel.ReadUncommitted });
         await using var consumer = NewConsumer();
         consumer.Assign(PartitionsOf(topic));
         consumer.SeekToBeginning(PartitionsOf(topic));

@@ -107,7 +107,8 @@ public sealed class VerificationTests(ITestOutputHelper output)
     /// <summary>Reads everything once more. Returns false if that does not get as far as the high watermarks.</summary>
     private async Task<bool> DrainAsync(string bootstrap)
     {
-        await using var uncommitted = new KafkaConsumer<byte[]?, long>(new ConsumerOptions { BootstrapServers = bootstrap });
+        await using var uncommitted = new KafkaConsumer<byte[]?, long>(
+            new ConsumerOptions { BootstrapServers = bootstrap, IsolationLevel = IsolationLevel.ReadUncommitted });
         await using var consumer = new KafkaConsumer<byte[]?, long>(new ConsumerOptions { BootstrapServers = bootstrap, IsolationLevel = IsolationLevel.ReadCommitted });
         var ends = await uncommitted.EndOffsetsAsync(OurSession.Partitions);
         consumer.Assign(OurSession.Partitions);

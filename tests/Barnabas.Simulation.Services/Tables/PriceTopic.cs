@@ -103,7 +103,7 @@ internal sealed class PriceTopic(KafkaCluster kafka, Random random)
 
     public async Task<IReadOnlyDictionary<TopicPartition, long>> EndsAsync()
     {
-        await using var consumer = kafka.CreateConsumer<string, string?>();
+        await using var consumer = kafka.CreateConsumer<string, string?>(new ConsumerOptions { IsolationLevel = IsolationLevel.ReadUncommitted });
         return await consumer.EndOffsetsAsync(All);
     }
 

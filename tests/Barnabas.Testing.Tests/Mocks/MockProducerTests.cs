@@ -40,6 +40,22 @@ public sealed class MockProducerTests
     }
 
     [Fact]
+    public async Task A_failure_without_a_callback_is_thrown_by_the_next_flush_or_the_closing()
+    {
+        var producer = new MockProducer<string, string>(autoComplete: false);
+        var refusal = new KafkaException(ErrorCode.MessageTooLarge);
+
+        producer.Send(new("a", "k", "1"));
+        producer.ErrorNext(refusal);
+        Assert.Same(refusal, await Assert.ThrowsAsync<KafkaException>(() => producer.FlushAsync(Token)));
+        await producer.FlushAsync(Token);
+
+        producer.Send(new("a", "k", "2"));
+        producer.ErrorNext(refusal);
+        Assert.Same(refusal, await Assert.ThrowsAsync<KafkaException>(() => producer.DisposeAsync().AsTask()));
+    }
+
+    [Fact]
     public async Task What_a_transaction_has_sent_counts_when_it_commits()
     {
         await using var producer = new MockProducer<string, string>();

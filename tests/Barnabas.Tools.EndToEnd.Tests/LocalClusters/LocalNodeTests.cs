@@ -32,13 +32,14 @@ public sealed class LocalNodeTests : LocalClusterTestBase
             Assert.Contains("Node 1 is dead.", (await RunAsync("kill 1")).Succeeded().Out);
             Assert.Equal(["stopped", "runs", "runs"], StatesOf(await StatusAsync()).Select(static state => state.Split(',')[0]));
             await Until.ReachedAsync("the others miss a replica of orders", async () => (await StatusAsync()).GetProperty("topics").GetRawText().Contains("orders", StringComparison.Ordinal));
+            Assert.Equal(1, (await RunAsync("status")).ExitCode);
 
             Assert.Contains("Node 1 started.", (await RunAsync("start 1")).Succeeded().Out);
             Assert.DoesNotContain("stopped", StatesOf(await StatusAsync()));
             (await RunAsync("status --wait 1m")).Succeeded();
             Assert.Contains("Node 2 stopped.", (await RunAsync("stop 2")).Succeeded().Out);
             await RunAsync("kill 1");
-            Assert.StartsWith("There is no controller: 2 of 3 nodes must be running, but only 1 is.", (await RunAsync("status")).Succeeded().Out);
+            Assert.StartsWith("There is no controller: 2 of 3 nodes must be running, but only 1 is.", (await RunAsync("status")).Failed().Out);
             (await RunAsync("status --wait 1ms")).Failed();
         }
         finally
@@ -64,6 +65,7 @@ public sealed class LocalNodeTests : LocalClusterTestBase
         {
             await File.WriteAllTextAsync(Path.Combine(node.DirectoryPath, "node.pid"), $"{id}\n");
             Assert.Equal(["stopped"], StatesOf(await StatusAsync()));
+            Assert.Equal(2, (await RunAsync("status")).ExitCode);
             Assert.Contains("Node 1 was not running.", (await RunAsync("kill 1")).Succeeded().Out);
             Assert.Contains("Node 1: not running.", (await RunAsync("stop")).Succeeded().Out);
         }
@@ -95,5 +97,5 @@ public sealed class LocalNodeTests : LocalClusterTestBase
 
     private static string[] StatesOf(JsonElement status) => [.. status.GetProperty("nodes").EnumerateArray().Select(static node => node.GetProperty("state").GetString()!)];
 
-    private async Task<JsonElement> StatusAsync() => JsonDocument.Parse((await RunAsync("status --output json")).Succeeded().Out).RootElement[0];
+    private async Task<JsonElement> StatusAsync() => JsonDocument.Parse((await RunAsync("status --output json")).Out).RootElement[0];
 }

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Barnabas.Cli.Server;
 using Barnabas.Client.Records;
+using Barnabas.Tools.Tests.Running;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Tools.Tests.Everyday;
@@ -186,15 +187,46 @@ public sealed class RoundTripTests : Workstation
         await PostAsync("records?topic=orders", new { value = (byte[]?)null, partition = 0, checkSchemas = true });
         foreach (byte[] value in new[] { foreign, Utf8("{}") })
         {
-            var refusal = await PostAsync("records?topic=orders", new { value, checkSchemas = true }, HttpStatusCode.Conflict);
+            var refusal = await PostAsync("records?topic=orders", new { value }, HttpStatusCode.Conflict);
             Assert.Matches("not sent: its value names no schema of orders-value.*Send without checking", (string?)refusal["error"]);
         }
 
-        // The form's override, and a caller of 0.5.0.
+        // The form's override.
         await PostAsync("records?topic=orders", new { value = foreign, partition = 0, checkSchemas = false });
-        await PostAsync("records?topic=orders", new { value = Utf8("{}"), partition = 0 });
+        await PostAsync("records?topic=orders", new { value = Utf8("{}"), partition = 0, checkSchemas = false });
 
         Assert.Equal([own, null, foreign, Utf8("{}")], (await ReadAsync("orders")).Select(static one => one.Value));
+    }
+
+    [Fact]
+    public async Task Bytes_without_the_topics_schema_are_sent_only_as_raw()
+    {
+        await using var service = await ServeAsync();
+        await RegisterAsync("orders-value", Avro);
+        byte[] foreign = [.. await RegisterAsync("other", Proto), 0];
+        string line = $$"""{"valueBase64":"{{Convert.ToBase64String(foreign)}}"}""";
+
+        Assert.Matches("names no schema of orders-value.*--decode.*--raw", await ErrorAsync("produce orders --input json", line));
+        await LinesAsync("produce orders --input json --raw", line);
+
+        Assert.Equal(foreign, Assert.Single(await ReadAsync("orders")).Value);
+    }
+
+    [Fact]
+    public async Task The_registrys_topic_is_deleted_only_by_its_name()
+    {
+        await using var service = await ServeAsync();
+        await RegisterAsync("orders-value", Avro);
+        string delete = $"topics --bootstrap-server {Kafka.BootstrapServers} --delete --topic";
+
+        Assert.Contains("Keeping _schemas", await NotesAsync($"{delete} .*"));
+        await Until.ReachedAsync("only _schemas is left", async () => await TopicsAsync() is ["_schemas"]);
+        Assert.Contains("Keeping _schemas", await ErrorAsync($"{delete} _sch.*"));
+
+        await LinesAsync($"{delete} other.*,_schemas");
+        await Until.ReachedAsync("_schemas is gone", async () => await TopicsAsync() is []);
+
+        async Task<string[]> TopicsAsync() => [.. (await Kafka.Admin.ListTopicsAsync()).Select(static topic => topic.Name)];
     }
 
     private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);

@@ -119,7 +119,7 @@ internal sealed class LostCluster : IAsyncDisposable
 
     public async Task<long> EndAsync(TopicPartition partition)
     {
-        await using var consumer = Kafka.CreateConsumer<string, string>();
+        await using var consumer = Kafka.CreateConsumer<string, string>(new ConsumerOptions { IsolationLevel = IsolationLevel.ReadUncommitted });
         return (await consumer.EndOffsetsAsync([partition]))[partition];
     }
 

@@ -77,6 +77,26 @@ public sealed partial class StreamsResetToolTests(ToolsCluster cluster) : IClass
         }
     }
 
+    [Fact]
+    public async Task The_topics_of_an_application_with_a_longer_id_are_deleted_only_by_name()
+    {
+        const string Application = "billing";
+        await CreateAsync(Application, "@-totals-changelog", "@-v2-totals-changelog", "@-v2-totals-repartition");
+
+        // An application called billing-totals would put a store's name before -changelog.
+        await cluster.CommitAsync("billing-totals", (new("orders", 0), 1));
+        await cluster.CommitAsync("billing-v2", (new("orders", 0), 1));
+
+        string error = (await RunAsync(Application, [])).Succeeded().Error;
+
+        Assert.StartsWith("Keeping [billing-v2-totals-changelog, billing-v2-totals-repartition], which may be", error);
+        await Until.ReachedAsync("the own changelog is gone", async () => (await TopicsAsync(Application)).Length < 3);
+        Assert.Equal(["@-v2-totals-changelog", "@-v2-totals-repartition"], await TopicsAsync(Application));
+
+        (await RunAsync(Application, ["--internal-topics", "billing-v2-totals-repartition"])).Succeeded();
+        await Until.ReachedAsync("the named topic is gone", async () => await TopicsAsync(Application) is ["@-v2-totals-changelog"]);
+    }
+
     [Theory]
     [InlineData("dry", "--input-topics orders --dry-run", "@-a-changelog @-b-changelog")]
     [InlineData("chosen", "--internal-topics @-b-changelog", "@-a-changelog")]

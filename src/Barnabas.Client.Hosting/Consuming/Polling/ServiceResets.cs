@@ -2,43 +2,42 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
-using Barnabas.Client.Clusters;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
-using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Hosting.Consuming.Polling;
 
 /// <summary>
-/// Decides where a hosted consumer reads a partition that has no valid offset, and reports the records that this skips. Unless
-/// the application has set <c>auto.offset.reset</c>, only records that are older than the subscription are skipped.
-/// What the group subscribed to before this instance started is in the notes of its offsets.
+/// Extends the consumer's policy for a hosted service, and reports the records that a reset skips. A first start is at the time
+/// of the subscription instead of the partition's end. What the group subscribed to before this instance started is in the
+/// notes of its offsets.
 /// </summary>
 /// <remarks>Retry topics always start at their beginning. The consumer's loop calls the members of the policy.</remarks>
-internal sealed class ServiceResets(FailureTopics topics, ServiceContext context) : IResetPolicy
+internal sealed class ServiceResets(FailureTopics topics, ServiceContext context) : ResetPolicy(context.Consumer.ChosenReset)
 {
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Each topic as the brokers first described it. A missing one has no partitions.</summary>
-    private readonly ConcurrentDictionary<string, (Guid Id, int Partitions)> _first = [];
     private readonly ConcurrentQueue<PositionReset> _unreported = [];
     private readonly long _subscription = HashOf(context.Service);
     private readonly long _startedMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
-    private ClusterClient? _cluster;
 
-    /// <summary>From the group's notes: the partitions that each topic had at first, and when this subscription began.</summary>
-    private volatile GroupPast _past = new([], null);
-
-    /// <summary>The partitions whose notes wait for <see cref="_past"/>.</summary>
+    /// <summary>The partitions whose notes wait for all offsets of the group.</summary>
     private readonly ConcurrentQueue<TopicPartition> _unnoted = [];
+
+    /// <summary>When the group's notes say that this subscription began; 0 if they do not say.</summary>
+    private long _notedSinceMs;
+
+    /// <summary>The partition's end would skip what was sent while the group formed, or while the service was down.</summary>
+    protected override AutoOffsetReset FirstStart => AutoOffsetReset.ByDuration(TimeSpan.Zero) with { FromMs = SinceMs };
+
+    private long SinceMs => Volatile.Read(ref _notedSinceMs) is > 0 and var noted ? noted : _startedMs;
 
     /// <summary>Called once, before the consumer subscribes.</summary>
     public async Task StartAsync<TKey, TValue>(KafkaConsumer<TKey, TValue> consumer, CancellationToken stopping)
     {
-        _cluster = consumer.Cluster;
         if (context.Consumer.ChosenReset is not null)
         {
             return;
@@ -46,38 +45,20 @@ internal sealed class ServiceResets(FailureTopics topics, ServiceContext context
 
         if (context.Service.Pattern is null)
         {
-            _cluster.Updated += () => Remember(_cluster.View.Topics.Values);
-            _cluster.AddTopics(context.Service.Topics);
+            consumer.Cluster.AddTopics(context.Service.Topics);
             return;
         }
 
         await context.RetryAsync(
-            "list the topics", async () => Remember((await consumer.ListTopicsAsync(stopping).ConfigureAwait(false)).Values), stopping)
-            .ConfigureAwait(false);
+            "list the topics",
+            async () => Remember((await consumer.ListTopicsAsync(stopping).ConfigureAwait(false)).Values, areAll: true),
+            stopping).ConfigureAwait(false);
     }
 
-    public AutoOffsetReset PlaceOf(TopicPartition partition, ResetCause cause)
-    {
-        if (topics.IsRead(partition.Topic))
-        {
-            return AutoOffsetReset.Earliest;
-        }
+    public override AutoOffsetReset PlaceOf(TopicPartition partition, ResetCause cause) =>
+        topics.IsRead(partition.Topic) ? AutoOffsetReset.Earliest : base.PlaceOf(partition, cause);
 
-        if (context.Consumer.ChosenReset is { } chosen)
-        {
-            return chosen;
-        }
-
-        if (cause != ResetCause.NoOffset || partition.Partition >= OldPartitionsOf(partition.Topic))
-        {
-            return AutoOffsetReset.Earliest;
-        }
-
-        // The partition's end would skip what was sent while the group formed, or while the service was down.
-        return AutoOffsetReset.ByDuration(TimeSpan.Zero) with { FromMs = _past.SinceMs ?? _startedMs };
-    }
-
-    public void OnReset(PositionReset reset)
+    public override void OnReset(PositionReset reset)
     {
         if (reset.Cause == ResetCause.TopicRecreated)
         {
@@ -87,7 +68,8 @@ internal sealed class ServiceResets(FailureTopics topics, ServiceContext context
         _unreported.Enqueue(reset);
     }
 
-    public bool OnCommitted(IReadOnlyCollection<TopicPartition> partitions, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
+    public override bool OnCommitted(
+        IReadOnlyCollection<TopicPartition> partitions, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
     {
         bool needsPast = false;
         foreach (TopicPartition partition in partitions)
@@ -104,19 +86,15 @@ internal sealed class ServiceResets(FailureTopics topics, ServiceContext context
         return needsPast;
     }
 
-    public void OnGroupOffsets(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
+    public override void OnGroupOffsets(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
     {
-        var notes = offsets.Select(static pair => (pair.Key.Topic, pair.Key.Partition, Note: CommitNote.Parse(pair.Value.Metadata))).ToArray();
-        // Other clients and earlier releases leave no notes, but their offsets show which partitions they knew.
-        var old = notes.GroupBy(static one => one.Topic).ToDictionary(
-            static topic => topic.Key,
-            static topic => topic.Min(static one => one.Note.OldPartitions) ?? (topic.Max(static one => one.Partition) + 1));
-        long? sinceMs = notes.Where(one => one.Note.Subscription?.Hash == _subscription).Min(static one => one.Note.Subscription?.SinceMs);
-        _past = new GroupPast(old, sinceMs);
+        base.OnGroupOffsets(offsets);
+        var subscriptions = offsets.Values.Select(static offset => CommitNote.Parse(offset.Metadata).Subscription);
+        Volatile.Write(ref _notedSinceMs, subscriptions.Where(one => one?.Hash == _subscription).Min(static one => one?.SinceMs) ?? 0);
         while (_unnoted.TryDequeue(out TopicPartition partition))
         {
             int count = OldPartitionsOf(partition.Topic);
-            context.Notes.Change(partition, note => note with { OldPartitions = count, Subscription = (_subscription, sinceMs ?? _startedMs) });
+            context.Notes.Change(partition, note => note with { OldPartitions = count, Subscription = (_subscription, SinceMs) });
         }
     }
 
@@ -151,36 +129,14 @@ internal sealed class ServiceResets(FailureTopics topics, ServiceContext context
         }
     }
 
+    protected override int OldPartitionsOf(string topic) => context.IsNewTopic(topic) ? 0 : base.OldPartitionsOf(topic);
+
     private static bool MayPassRecords(PositionReset reset) => reset.Place != AutoOffsetReset.Earliest && reset.To > 0;
 
     private static long HashOf(ConsumerServiceOptions service)
     {
         string subscription = $"{service.Pattern} {string.Join(' ', service.Topics.Order(StringComparer.Ordinal))}";
         return BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(subscription)));
-    }
-
-    private void Remember(IEnumerable<TopicView> described)
-    {
-        // Any other error, such as a missing ACL, leaves open whether the topic exists.
-        foreach (TopicView topic in described.Where(static topic => topic.Error is ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
-        {
-            _first.TryAdd(topic.Name, (topic.Id, topic.Partitions.Length));
-        }
-    }
-
-    /// <summary>How many of a topic's partitions are older than the subscription; the maximum if that is unknown.</summary>
-    private int OldPartitionsOf(string topic)
-    {
-        int noted = _past.OldPartitions.GetValueOrDefault(topic, int.MaxValue);
-        if (!_first.TryGetValue(topic, out var first))
-        {
-            return context.Service.Pattern is null ? noted : 0;
-        }
-
-        TopicView? now = _cluster!.View.FindTopic(topic);
-        bool isRecreated = now is { Error: ErrorCode.UnknownTopicOrPartition }
-            || (now is { Error: ErrorCode.None } && first.Id != Guid.Empty && now.Id != first.Id);
-        return isRecreated || context.IsNewTopic(topic) ? 0 : Math.Min(noted, first.Partitions);
     }
 
     private async Task<IReadOnlyDictionary<TopicPartition, long>> StartsOfAsync<TKey, TValue>(
@@ -236,6 +192,4 @@ internal sealed class ServiceResets(FailureTopics topics, ServiceContext context
             context.Skip(partition, from, to - 1, to - from, reason);
         }
     }
-
-    private sealed record GroupPast(Dictionary<string, int> OldPartitions, long? SinceMs);
 }

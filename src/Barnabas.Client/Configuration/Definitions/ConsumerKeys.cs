@@ -22,7 +22,7 @@ internal static class ConsumerKeys
             Int("heartbeat.interval.ms", 3000, "How often a member sends a heartbeat, in the classic protocol.").ActedOn(),
             Int("max.poll.interval.ms", 300_000, "A consumer that does not poll for this long leaves the group.").From(1).ActedOn(),
             Int("max.poll.records", 500, "The most records that one poll returns.").From(1).ActedOn(),
-            Text("auto.offset.reset", "latest", "Where to start without a committed offset: earliest, latest, by_duration:<ISO 8601>, or none, which is an error.").Allowing(AllowedValues.Described("latest, earliest, none, or by_duration:PnDTnHnMn.nS"))
+            Text("auto.offset.reset", "latest", "Where to start without a valid offset: earliest, latest, by_duration:<ISO 8601>, or none, which is an error. If unset, only a new group starts at the end.").Allowing(AllowedValues.Described("latest, earliest, none, or by_duration:PnDTnHnMn.nS"))
                 .Synonym("smallest", "earliest").Synonym("beginning", "earliest").Synonym("largest", "latest").Synonym("end", "latest").Synonym("error", "none").ActedOn(),
             Flag("enable.auto.commit", true, "Whether positions are committed automatically.").ActedOn(),
             Flag("enable.auto.offset.store", true, "If false, only offsets stored with StoreOffset are committed. From librdkafka. Ignored in properties that have enable.auto.commit=false.").ActedOn(),
@@ -32,7 +32,7 @@ internal static class ConsumerKeys
             Int("fetch.max.wait.ms", 500, "How long a broker waits for fetch.min.bytes.").From(0).ActedOn(),
             Int("max.partition.fetch.bytes", 1_048_576, "The most bytes of one partition in one fetch response.").From(0).ActedOn(),
             Flag("check.crcs", true, "Whether to verify the checksums of batches.").ActedOn(),
-            Text("isolation.level", "read_uncommitted", "Whether to return records of open and aborted transactions.").Allowing(AllowedValues.OneOf("read_committed", "read_uncommitted")).ActedOn(),
+            Text("isolation.level", "read_committed", "Whether to return records of open and aborted transactions.").Allowing(AllowedValues.OneOf("read_committed", "read_uncommitted")).ActedOn(),
             Flag("allow.auto.create.topics", false, "Whether reading a topic that does not exist creates it, if the broker allows that.").ActedOn(),
             Flag("exclude.internal.topics", true, "Whether subscriptions by pattern leave out internal topics.").ActedOn(),
             List("interceptor.classes", "", "See records before the application does, and offsets that are committed.").SetInCode(),

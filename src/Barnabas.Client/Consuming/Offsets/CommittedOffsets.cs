@@ -18,6 +18,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
     /// <summary>Later versions identify topics by id, which only the offsets of assigned partitions have.</summary>
     private const short LastVersionWithNames = 9;
 
+    private const short FirstFetchOfAll = 2;
     private const short FirstFetchOfStable = 7;
     private const short FirstFetchVersionWithGroups = 8;
 
@@ -191,6 +192,8 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
 
     private OffsetFetchRequest Request(IReadOnlyCollection<TopicPartition>? partitions, MemberIdentity member, short version)
     {
+        // An older broker cannot list a group's offsets, so the group seems to have none.
+        partitions ??= version < FirstFetchOfAll ? [] : null;
         var topics = partitions?.GroupBy(static partition => partition.Topic);
         // At every isolation level: wait for offsets that a transaction is about to commit. Otherwise a consumer that takes over the partition would start
         // before them (KIP-447).

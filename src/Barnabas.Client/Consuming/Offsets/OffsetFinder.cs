@@ -18,6 +18,9 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
     /// <summary>First version that consumers may use: if the broker has an authorizer, earlier ones are for brokers only.</summary>
     private const short FirstEpochEndsForConsumers = 3;
 
+    /// <summary>Older brokers have no transactions, so all their records are committed.</summary>
+    private const short FirstListWithIsolation = 2;
+
     /// <summary>The offset of each partition's first record at or after a timestamp. Retriable failures are retried until the token is cancelled.</summary>
     /// <exception cref="OperationCanceledException">Some partitions had no response in time.</exception>
     public async Task<Dictionary<TopicPartition, FoundOffset>> FindAsync(IReadOnlyDictionary<TopicPartition, long> timestamps, CancellationToken cancellation)
@@ -106,10 +109,10 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
     private async Task<Dictionary<TopicPartition, FoundOffset>> ByTimestampAsync(
         int node, List<KeyValuePair<TopicPartition, long>> asked, ClusterView view, CancellationToken cancellation)
     {
-        var request = new ListOffsetsRequest
+        ListOffsetsRequest Request(short version) => new()
         {
             ReplicaId = Consumer,
-            IsolationLevel = (sbyte)options.IsolationLevel,
+            IsolationLevel = (sbyte)(version < FirstListWithIsolation ? IsolationLevel.ReadUncommitted : options.IsolationLevel),
             TimeoutMs = options.RequestTimeoutMs,
             Topics = [.. asked.GroupBy(static pair => pair.Key.Topic).Select(topic => new ListOffsetsRequest.ListOffsetsTopic
             {
@@ -125,7 +128,7 @@ internal sealed class OffsetFinder(ClusterClient cluster, ConsumerOptions option
         try
         {
             using IDisposable? watch = cluster.WatchLeader(node, view);
-            using var listed = await cluster.AskPastFetchAsync(node, ApiKey.ListOffsets, _ => request, short.MaxValue, cancellation).ConfigureAwait(false);
+            using var listed = await cluster.AskPastFetchAsync(node, ApiKey.ListOffsets, Request, short.MaxValue, cancellation).ConfigureAwait(false);
             return listed.Response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => (topic.Name, partition))).ToDictionary(
                 static answer => new TopicPartition(answer.Name, answer.partition.PartitionIndex),
                 static answer => Read(answer.partition));

@@ -140,7 +140,9 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
     public int CheckedLeaderEpoch { get; private set; } = -1;
 
     /// <summary>End of the records that a reader with this isolation level may see, from the last fetch response; null before the first.</summary>
-    public long? EndFor(IsolationLevel isolation) => isolation == IsolationLevel.ReadCommitted ? LastStableOffset : HighWatermark;
+    /// <remarks>A broker without transactions reports no last stable offset.</remarks>
+    public long? EndFor(IsolationLevel isolation) =>
+        isolation == IsolationLevel.ReadCommitted ? LastStableOffset ?? HighWatermark : HighWatermark;
 
     /// <summary>Number of records between the position and <see cref="EndFor"/>; null if either is unknown.</summary>
     public long? LagFor(IsolationLevel isolation) => HasPosition && EndFor(isolation) is { } end ? Math.Max(0, end - Position.Offset) : null;

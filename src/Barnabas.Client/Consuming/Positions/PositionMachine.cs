@@ -39,6 +39,12 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
             {
                 LeaveOldTopic(state, nowMs);
             }
+            else if (state is { IsInFlight: false, PendingReset: { Cause: ResetCause.NoOffset } reset }
+                && reset.Place != AutoOffsetReset.Earliest && options.ResetOf(state.Partition, reset.Cause) == AutoOffsetReset.Earliest)
+            {
+                // The place was chosen before the metadata showed that the partition is new.
+                state.Reset(AutoOffsetReset.Earliest, reset.Cause);
+            }
         }
 
         return Begin(PositionPhase.Resetting, view, nowMs);

@@ -20,6 +20,9 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
     private long _loggedUntilMs = long.MinValue;
     private volatile int _thread;
 
+    /// <summary>Receives the failure of a batch that has a record without a callback, before any flush of that batch ends.</summary>
+    public Action<KafkaException>? OnUnnoticed { get; init; }
+
     /// <summary>Whether the calling thread is inside a callback of this producer, and so must not wait for the producer.</summary>
     public bool IsReporting => _thread == Environment.CurrentManagedThreadId;
 
@@ -40,7 +43,7 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
     public void Report(UnsentRecord record, long nowMs)
     {
         string topic = record.Metadata.TopicPartition.Topic;
-        if (record.Receiver is null or TracedSend { Receiver: null } && IsNews(topic, record.Error.Message, nowMs))
+        if (IsNobody(record.Receiver) && IsNews(topic, record.Error.Message, nowMs))
         {
             ProducerLog.Unsent(logger, topic, record.Error.Message);
         }
@@ -53,6 +56,21 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
         finally
         {
             _thread = 0;
+        }
+    }
+
+    private static bool IsNobody(object? receiver) => receiver is null or TracedSend { Receiver: null };
+
+    private void ReportUnnoticed(in CompletedBatch ended)
+    {
+        ReadOnlySpan<RecordDelivery> deliveries = ended.Batch.Deliveries;
+        for (int i = 0; i < deliveries.Length; i++)
+        {
+            if (IsNobody(deliveries[i].Receiver))
+            {
+                OnUnnoticed?.Invoke(ErrorOf(ended, i));
+                return;
+            }
         }
     }
 
@@ -110,6 +128,7 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
         if (ended.Error is not null)
         {
             ProducerLog.BatchFailed(logger, partition, batch.Count, ended.Error.Message);
+            ReportUnnoticed(ended);
         }
 
         long offset = ended.Error is null ? ended.BaseOffset : RecordMetadata.UnknownOffset;

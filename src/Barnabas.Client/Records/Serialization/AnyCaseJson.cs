@@ -7,7 +7,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Barnabas.Client.Records.Serialization;
 
-/// <summary>Reads what other frameworks write: the names of properties in any case, and numbers in quotes. Thread-safe.</summary>
+/// <summary>Reads what other frameworks write: names in any case, public fields, and numbers in quotes. Thread-safe.</summary>
 internal static class AnyCaseJson
 {
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Copies = [];
@@ -49,6 +49,7 @@ internal static class AnyCaseJson
         var copy = new JsonSerializerOptions(exact)
         {
             PropertyNameCaseInsensitive = true,
+            IncludeFields = true,
             NumberHandling = exact.NumberHandling | JsonNumberHandling.AllowReadingFromString,
 
             // Otherwise the value of "T" would overwrite that of "t".

@@ -50,7 +50,7 @@ public static class Deserializers
     /// <summary>JSON in UTF-8, with source-generated metadata, so that the application can be trimmed. Null on the wire is null.</summary>
     public static IDeserializer<T?> Json<T>(JsonTypeInfo<T> type) => new JsonValueDeserializer<T>(AnyCaseJson.Of(type));
 
-    /// <summary>JSON in UTF-8. The names of properties match in any case. Null on the wire is null.</summary>
+    /// <summary>JSON in UTF-8. Names match in any case, and without regard to <c>_</c> and <c>-</c>. Null on the wire is null.</summary>
     [RequiresUnreferencedCode("Reflects over the type: pass a JsonTypeInfo if the application is trimmed.")]
     [RequiresDynamicCode("Reflects over the type: pass a JsonTypeInfo if the application is compiled ahead of time.")]
     public static IDeserializer<T?> Json<T>(JsonSerializerOptions? options = null) =>

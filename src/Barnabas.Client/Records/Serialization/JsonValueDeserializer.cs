@@ -2,21 +2,19 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Barnabas.Client.Serialization;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Client.Records.Serialization;
 
 /// <summary>Reads JSON as <paramref name="type"/>, which is <typeparamref name="T"/> or derives from it. Thread-safe.</summary>
-internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWatch? watch = null) : IDeserializer<T?>, IWarningDeserializer
+internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type) : IDeserializer<T?>
 {
     private readonly JsonTwins? _twins = AnyCaseJson.ExactOf(type) is { } exact ? new JsonTwins(exact) : null;
 
     /// <summary>Made at first use, when metadata that was built by hand is complete.</summary>
-    private JsonMismatchWatch Watch => field ??= watch ?? new JsonMismatchWatch(type, NullLogger.Instance, TimeProvider.System);
+    private JsonMismatchWatch Watch => field ??= new JsonMismatchWatch(type);
 
-    public IDeserializer WarningTo(ILoggerFactory logging, TimeProvider time) =>
-        new JsonValueDeserializer<T>(type, new JsonMismatchWatch(type, logging.CreateLogger("Barnabas.Client.Serialization"), time));
+    /// <inheritdoc cref="Watch"/>
+    private JsonRespelling Respelling => field ??= new JsonRespelling(type);
 
     public T? Deserialize(ReadOnlySpan<byte> bytes, bool isNull, string topic, Headers? headers)
     {
@@ -30,10 +28,11 @@ internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type, JsonMismatchWa
             bytes = bytes[Encoding.UTF8.Preamble.Length..];
         }
 
+        bytes = Respelling.Apply(bytes);
         try
         {
             T? value = type is JsonTypeInfo<T> same ? JsonSerializer.Deserialize(bytes, same) : (T?)JsonSerializer.Deserialize(bytes, type);
-            Watch.Check(bytes, topic, type.PolymorphismOptions is null ? null : value?.GetType());
+            Watch.Check(bytes, type.PolymorphismOptions is null ? null : value?.GetType());
             return value;
         }
         catch (JsonException failure) when (UnknownDiscriminatorOf(bytes) is { } name)

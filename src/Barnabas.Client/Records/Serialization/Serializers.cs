@@ -48,16 +48,18 @@ public static class Serializers
         where T : struct => new OrNullSerializer<T>(inner);
 
     /// <summary>JSON in UTF-8, with source-generated metadata, so that the application can be trimmed. Null is null on the wire.</summary>
-    public static ISerializer<T?> Json<T>(JsonTypeInfo<T> type) => new JsonValueSerializer<T>(type);
+    /// <remarks>A value that would lose properties or public fields is refused with a <see cref="NotSupportedException"/>.</remarks>
+    public static ISerializer<T?> Json<T>(JsonTypeInfo<T> type) => new JsonValueSerializer<T>(OwnTypeJson.Of(JsonLossGuard.Of(type)));
 
     /// <summary>JSON in UTF-8. Null is null on the wire.</summary>
+    /// <remarks>A value that would lose properties or public fields is refused with a <see cref="NotSupportedException"/>.</remarks>
     [RequiresUnreferencedCode("Reflects over the type: pass a JsonTypeInfo if the application is trimmed.")]
     [RequiresDynamicCode("Reflects over the type: pass a JsonTypeInfo if the application is compiled ahead of time.")]
     public static ISerializer<T?> Json<T>(JsonSerializerOptions? options = null)
     {
         options ??= JsonSerializerOptions.Default;
         options.MakeReadOnly(populateMissingResolver: true);
-        return new JsonValueSerializer<T>((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+        return Json((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
     }
 
     /// <summary>Creates a serializer from a function. Only null values are null on the wire.</summary>
