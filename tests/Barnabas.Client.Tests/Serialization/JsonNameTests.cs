@@ -111,6 +111,14 @@ public sealed partial class JsonNameTests
     [Fact]
     public void Public_fields_are_read() => Assert.Equal((1, 2), Read(Deserializers.Json<(int, int)>(), """{"item1":1,"item_2":2}"""));
 
+    [Fact]
+    public void Properties_with_private_setters_are_read()
+    {
+        Account? account = Read(Deserializers.Json<Account>(), """{"Balance":7,"Doubled":1,"Secret":"x"}""");
+
+        Assert.Equal((7, 14, null), (account?.Balance, account?.Doubled, account?.Secret));
+    }
+
     [Theory]
     [InlineData("""{"total_amount":""")]
     [InlineData("""{"total_amount":[1}""")]
@@ -172,6 +180,16 @@ public sealed partial class JsonNameTests
     private sealed record Outage(int NodeId) : Signal;
 
     private sealed record Ping : Signal;
+
+    private sealed class Account
+    {
+        public int Balance { get; private set; }
+
+        public int Doubled => 2 * Balance;
+
+        [JsonIgnore]
+        public string? Secret { get; private set; }
+    }
 
     private sealed record Alarm(int Level) : Signal;
 

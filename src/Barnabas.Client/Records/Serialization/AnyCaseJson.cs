@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -54,7 +55,7 @@ internal static class AnyCaseJson
 
             // Otherwise the value of "T" would overwrite that of "t".
             AllowDuplicateProperties = false,
-            TypeInfoResolver = exact.TypeInfoResolver?.WithAddedModifier(KeepKeysOfObjects),
+            TypeInfoResolver = exact.TypeInfoResolver?.WithAddedModifier(KeepKeysOfObjects).WithAddedModifier(UseHiddenSetters),
             Converters = { new ExactNodes<JsonNode>(), new ExactNodes<JsonArray>() },
         };
         copy.MakeReadOnly();
@@ -70,6 +71,19 @@ internal static class AnyCaseJson
             if (!property.IsExtensionData && property.PropertyType == typeof(JsonObject))
             {
                 property.CustomConverter ??= new ExactNodes<JsonObject>();
+            }
+        }
+    }
+
+    /// <summary>Fills public properties whose setter is not public. System.Text.Json writes them, but would read them as empty.</summary>
+    private static void UseHiddenSetters(JsonTypeInfo type)
+    {
+        foreach (JsonPropertyInfo property in type.Properties)
+        {
+            if (property is { Get: not null, Set: null, AttributeProvider: PropertyInfo { SetMethod.IsPublic: false } member }
+                && !member.IsDefined(typeof(JsonIgnoreAttribute)))
+            {
+                property.Set = member.SetValue;
             }
         }
     }
