@@ -33,6 +33,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
     public static async Task<NodeSetup> RunAsync(BrokerOptions options, CancellationToken cancellation)
     {
         var logger = options.Logging.CreateLogger(BrokerLog.Name);
+        SafeDefaults.RequireDirectory(options.Configuration, DefaultDirectories.OfThisUser);
         Check(options, logger);
         PreparedNode? prepared = null;
         if (options.Configuration.ZooKeeper.IsMode)

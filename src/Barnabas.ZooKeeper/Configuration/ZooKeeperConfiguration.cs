@@ -13,6 +13,8 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
     /// <summary>A request has to fit into a batch of the log.</summary>
     private const int MaxRequest = 6 << 20;
 
+    private const string DirectoryName = "barnabas-zookeeper";
+
     /// <summary>Set by the image, because a published port does not lead to a container's localhost.</summary>
     private const string ContainerVariable = "BARNABAS_IN_CONTAINER";
 
@@ -48,7 +50,7 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
         // A key such as a misspelt dataDir shows that the data is not in the default directory.
         bool namesDirectory = keys.Unasked.Any(static key => key.StartsWith("data", StringComparison.OrdinalIgnoreCase));
         string directory = keys["dataDir"]
-            ?? (namesDirectory ? null : directories.UsedInTemporary("zookeeper") ?? directories.InUser("barnabas-zookeeper"))
+            ?? (namesDirectory ? null : DefaultDirectory(directories))
             ?? throw new SettingException("dataDir is not set: name the directory for ZooKeeper's data.");
         int tick = keys.Number("tickTime", 1, 200_000) ?? 3000;
         EnsembleOptions ensemble = EnsembleKeys.Read(keys, directory, tick);
@@ -76,6 +78,10 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
         string[] shown = Array.FindAll(ignored, key => UnknownKeys.MayShow(key, keys[key]!, known));
         return shown.Length == ignored.Length ? shown : [.. shown, $"{ignored.Length - shown.Length} not shown because they may be parts of a secret"];
     }
+
+    /// <summary>The user's directory comes first, so that another server's later data in the temporary one cannot displace it.</summary>
+    private static string? DefaultDirectory(DefaultDirectories directories) =>
+        directories.UsedInUser(DirectoryName) ?? directories.UsedInTemporary("zookeeper") ?? directories.InUser(DirectoryName);
 
     /// <summary>A key store's type is detected from its content, and host names are checked only when a connection is made.</summary>
     private static bool IsUnneeded(string key) => UnneededPrefixes.Any(start => key.StartsWith(start, StringComparison.Ordinal))

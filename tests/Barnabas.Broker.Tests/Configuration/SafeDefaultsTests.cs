@@ -47,6 +47,20 @@ public sealed class SafeDefaultsTests : IDisposable
     public void Directory_that_is_named_is_used(string line) => Assert.DoesNotContain("log.dirs", Added(line, home: ""));
 
     [Fact]
+    public void Node_does_not_guess_between_two_directories_with_data()
+    {
+        Directory.CreateDirectory(_machine.Combine("tmp", "kafka-logs", "orders-0"));
+        Directory.CreateDirectory(_machine.Combine("home", "barnabas", "orders-0"));
+        var directories = new DefaultDirectories(_machine.Combine("home"), _machine.Combine("tmp"));
+        var node = BrokerConfiguration.Unchecked(PropertiesReader.Parse("node.id=1"));
+
+        var refusal = Assert.Throws<ConfigurationException>(() => SafeDefaults.RequireDirectory(node, directories));
+
+        Assert.Contains($"kafka-logs and {_machine.Combine("home", "barnabas")} have data", refusal.Message);
+        Assert.DoesNotContain("log.dirs", SafeDefaults.For(node, directories));
+    }
+
+    [Fact]
     public void User_without_a_home_has_to_name_a_directory() =>
         Assert.Contains("log.dirs", Assert.Throws<ConfigurationException>(() => Added("", home: "")).Message);
 

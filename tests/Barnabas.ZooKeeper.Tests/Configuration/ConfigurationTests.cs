@@ -24,6 +24,9 @@ public sealed class ConfigurationTests : Lab
         Directory.CreateDirectory(Path.Combine(old, "version-2"));
         Assert.Equal(old, Chosen());
 
+        Directory.CreateDirectory(machine.Combine("home", "barnabas-zookeeper", "barnabas"));
+        Assert.Equal(machine.Combine("home", "barnabas-zookeeper"), Chosen());
+
         string Chosen() => Path.GetFullPath(
             ZooKeeperConfiguration.Read(Path.Combine(Repository.Root, "config/zookeeper.properties"), _ => null, directories).Options.DataDirectory);
     }

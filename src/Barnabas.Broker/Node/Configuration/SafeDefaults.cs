@@ -22,18 +22,34 @@ internal static class SafeDefaults
             added.Add(ListenersConfigs.Listeners.Name, "PLAINTEXT://localhost:9092");
         }
 
-        if (!node.IsSet(LogsConfigs.LogDirs) && !node.IsSet(LogsConfigs.LogDir))
+        if (!NamesDirectory(node) && UsedDirectories(node, directories) is { Length: <= 1 } used)
         {
-            added.Add(LogsConfigs.LogDirs.Name, DirectoryOf(node, directories) ?? throw new ConfigurationException(
+            string? directory = used.FirstOrDefault() ?? directories.InUser(NameOf(node));
+            added.Add(LogsConfigs.LogDirs.Name, directory ?? throw new ConfigurationException(
                 $"This user has no home directory for the data: name a directory in {LogsConfigs.LogDirs}."));
         }
 
         return added;
     }
 
+    /// <summary>Stops a node for which <see cref="For"/> could not choose a directory. A guess could hide the node's records.</summary>
+    /// <exception cref="ConfigurationException">Two default directories have data.</exception>
+    public static void RequireDirectory(BrokerConfiguration node, DefaultDirectories directories)
+    {
+        if (!NamesDirectory(node) && UsedDirectories(node, directories) is [var one, var other])
+        {
+            throw new ConfigurationException($"Both {one} and {other} have data: name this node's directory in {LogsConfigs.LogDirs}.");
+        }
+    }
+
+    private static bool NamesDirectory(BrokerConfiguration node) => node.IsSet(LogsConfigs.LogDirs) || node.IsSet(LogsConfigs.LogDir);
+
+    private static string NameOf(BrokerConfiguration node) => node.ZooKeeper.IsMode ? NameInZooKeeperMode : DirectoryName;
+
     /// <summary>A broker that has migrated from ZooKeeper mode keeps its directory. Such a broker is never a controller.</summary>
-    private static string? DirectoryOf(BrokerConfiguration node, DefaultDirectories directories) =>
-        directories.UsedInTemporary("kafka-logs")
-        ?? (node.IsController ? null : directories.UsedInUser(NameInZooKeeperMode))
-        ?? directories.InUser(node.ZooKeeper.IsMode ? NameInZooKeeperMode : DirectoryName);
+    private static string[] UsedDirectories(BrokerConfiguration node, DefaultDirectories directories)
+    {
+        string? ofUser = (node.IsController ? null : directories.UsedInUser(NameInZooKeeperMode)) ?? directories.UsedInUser(NameOf(node));
+        return [.. new[] { directories.UsedInTemporary("kafka-logs"), ofUser }.OfType<string>()];
+    }
 }
