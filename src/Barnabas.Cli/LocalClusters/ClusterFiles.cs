@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
+using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Raft;
 using Barnabas.Raft.Formatting;
@@ -39,6 +40,9 @@ internal static class ClusterFiles
             barnabas.http.listener={console}
 
             log.dirs={dataDirectory.Replace("\\", "\\\\", StringComparison.Ordinal)}
+
+            # Topics wait until enough nodes have started once, so that none gets fewer replicas.
+            default.replication.factor={Math.Min(nodes, DefaultReplicas.MaxFactor)}
 
             """);
     }
