@@ -1,3 +1,4 @@
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -54,7 +55,7 @@ public sealed class RemoteOffsetsTests(ReadingCluster site)
     public async Task A_search_in_a_hanging_store_times_out_and_other_partitions_are_answered()
     {
         Append(await site.CreateAsync("near", [1]), 3);
-        await site.FillAsync("far");
+        await FillOnTimeAsync("far");
         site.Make("far", StoreOutcome.Hang);
         var request = RequestOf(1010, "far", "near");
 
@@ -103,7 +104,7 @@ public sealed class RemoteOffsetsTests(ReadingCluster site)
     [Fact]
     public async Task The_largest_timestamp_needs_the_store_only_if_a_remote_record_may_have_it()
     {
-        var partition = await site.FillAsync("newest");
+        var partition = await FillOnTimeAsync("newest");
         site.Make("newest", StoreOutcome.Fail);
         Assert.Equal([7], await OffsetsAsync("newest", -3));
 
@@ -121,6 +122,14 @@ public sealed class RemoteOffsetsTests(ReadingCluster site)
         ReplicaId = -1,
         Topics = [.. topics.Select(topic => new ListOffsetsRequest.ListOffsetsTopic { Name = topic, Partitions = [new() { Timestamp = timestamp }] })],
     };
+
+    /// <summary>Fills a topic as if its records were not late. For late ones, the catalog has their arrival instead of their timestamp.</summary>
+    private async Task<Partition> FillOnTimeAsync(string topic)
+    {
+        Partition? filled = null;
+        await site.WithAsync("barnabas.log.keep.late.records", "false", async () => filled = await site.FillAsync(topic));
+        return filled!;
+    }
 
     private async Task<ListOffsetsResponse.ListOffsetsPartitionResponse> FindAsync(string topic, long timestamp) =>
         (await site.CallAsync(RequestOf(timestamp, topic), 11)).Topics[0].Partitions[0];
