@@ -7,6 +7,7 @@ BEGIN {
     label["shared-tiny"] = "50 producers, 100 B, 1 partition"
     label["fifty-16k"] = "50 producers, 16 KiB, 10 partitions"
     label["produce-16k"] = "4 producers with 5 requests in flight, 16 KiB"
+    label["produce-1m"] = "4 producers with 2 requests in flight, 1 MiB"
     label["e2e-200"] = "end to end, 200 records a second"
     label["commits"] = "offset commits of 50 groups"
     label["transactions"] = "transactions of 16 producers"

@@ -18,7 +18,7 @@ find_apache_kafka
 load_generator=${generator:-$load_generator}
 
 rounds=${ROUNDS:-2} seconds=${DURATION:-2} port=${PORT:-24900} ids="1 2 3"
-loads=${LOADS:-one-tiny one-16k produce-tiny shared-tiny fifty-16k e2e-200 commits}
+loads=${LOADS:-one-tiny produce-tiny produce-16k produce-1m e2e-200 commits}
 declare -A kind=([peer]=apache [ours]=$ours) first_port=([peer]=$port [ours]=$((port + 6))) title=([peer]="Apache Kafka" [ours]=Barnabas)
 # Barnabas is compiled ahead of time, and has less left to optimize.
 declare -A warm_up=([peer]=${WARM_UP:-8} [ours]=$(((${WARM_UP:-8} + 1) / 2)))

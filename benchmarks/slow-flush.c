@@ -1,6 +1,8 @@
 /* Preloaded by flushed.sh. Makes each flush take FLUSH_MS milliseconds longer, as on a slower disk. */
 #define _GNU_SOURCE
+#include <dlfcn.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -11,3 +13,11 @@ static int slowly(long call, int file) {
 
 int fsync(int file) { return slowly(SYS_fsync, file); }
 int fdatasync(int file) { return slowly(SYS_fdatasync, file); }
+
+/* Gives a P/Invoke this library instead of libc. Otherwise only Apache Kafka's flushes would be slower. */
+void *dlopen(const char *name, int flags) {
+    void *(*next)(const char *, int) = dlsym(RTLD_NEXT, "dlopen");
+    Dl_info self;
+    if (name && strcmp(name, "libc.so.6") == 0 && dladdr(slowly, &self)) name = self.dli_fname;
+    return next(name, flags);
+}
