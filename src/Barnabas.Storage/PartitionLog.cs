@@ -495,6 +495,9 @@ internal sealed class PartitionLog
     /// <inheritdoc cref="LogCompaction.IsRollDue"/>
     internal bool IsRollDue(long now) => _compaction.IsRollDue(now);
 
+    /// <inheritdoc cref="LogCompaction.IsActiveOverdue"/>
+    internal bool IsActiveOverdue(long now) => _compaction.IsActiveOverdue(now);
+
     /// <summary>Compacts the range, concurrently with appends and reads. Returns false if that was not possible or did not finish.</summary>
     internal bool TryCompact(DirtyRange dirty, CompactionOptions options, CancellationToken cancellation) => _compaction.TryRun(dirty, options, cancellation);
 

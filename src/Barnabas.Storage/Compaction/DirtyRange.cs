@@ -44,7 +44,8 @@ internal readonly record struct DirtyRange(long Start, long End, long CleanBytes
             }
 
             dirty += segment.Size;
-            overdue |= segment.FirstBatchTimestamp() is > 0 and long first && now - first > config.MaxCompactionLagMs;
+            overdue |= (segment.FirstBatchTimestamp() is > 0 and long first && now - first > config.MaxCompactionLagMs)
+                || segment.HasReachedCompactionLag(now, config);
         }
 
         return new DirtyRange(start, Math.Max(start, end), clean, dirty, overdue);

@@ -46,6 +46,9 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
             && (closed with { DirtyBytes = closed.DirtyBytes + active.Size }).Ratio > Math.Max(config.MinCleanableDirtyRatio, 0.5);
     }
 
+    /// <summary>Whether the active segment must be closed for <c>max.compaction.lag.ms</c>. A quiet log has no append that would do so.</summary>
+    public bool IsActiveOverdue(long now) => state.Segments.Active.HasReachedCompactionLag(now, state.Config) && Cleanable(now) is not null;
+
     /// <summary>
     /// Compacts the range. Returns false if the run did not finish, because another one is in progress, it was cancelled, the log was closed or lost segments
     /// in the meantime, a batch is damaged, or the disk is full or failed.

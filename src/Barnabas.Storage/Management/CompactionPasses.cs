@@ -60,14 +60,15 @@ internal sealed class CompactionPasses(LogManager manager, IEnumerable<Partition
         log.Config.IsCompacted && !log.Activity.IsOverdue ? log.Dirty(now) : null;
 
     /// <summary>
-    /// Waits for replicas that are behind: their old records would be followed by compacted ones, and Apache Kafka before
-    /// 4.1.2 cannot load every such mix (KAFKA-19862). If the roll fails, the log reports that, and the next pass tries again.
+    /// An early roll waits for replicas that are behind: their old records would be followed by compacted ones, and Apache Kafka
+    /// before 4.1.2 cannot load every such mix (KAFKA-19862). If a roll fails, the log reports that, and the next pass tries again.
     /// </summary>
     private static void RollIfDue(PartitionLog log, CompactionOptions options, long now)
     {
         try
         {
-            if (log.Config.RollsForCompaction && !log.Activity.IsOverdue && log.IsRollDue(now) && options.MayExpire(log.TopicPartition))
+            if (log.Config.IsCompacted && !log.Activity.IsOverdue
+                && (log.IsActiveOverdue(now) || (log.IsRollDue(now) && options.MayExpire(log.TopicPartition))))
             {
                 log.Roll();
             }

@@ -20,6 +20,7 @@ internal sealed class LogSegment
     private long _maxTimestamp;
     private long _offsetOfMaxTimestamp;
     private bool _maxTimestampKnown;
+    private bool _isNew;
     private long _firstBatchTimestamp = Unknown;
     private int _bytesSinceIndexEntry;
     private int _writtenBehind;
@@ -113,6 +114,7 @@ internal sealed class LogSegment
         TimeIndex.MakeWritable();
         _size = 0;
         _writtenBehind = 0;
+        _isNew = true;
     }
 
     /// <summary>Whether the next append must go to a new segment, by Kafka's rules: size, age, full indexes, and the range of relative offsets.</summary>
@@ -132,6 +134,15 @@ internal sealed class LogSegment
     /// </summary>
     public bool IsOverdue(long now, LogConfig config) =>
         _size > 0 && now - Math.Min(Created, LastModified) > config.EffectiveSegmentMs - RollJitterMs;
+
+    /// <summary>
+    /// Whether a record may have waited for <c>max.compaction.lag.ms</c>, by the broker's clock. Only for a segment from before
+    /// a restart, whose creation is not known, does the first timestamp count too.
+    /// </summary>
+    public bool HasReachedCompactionLag(long now, LogConfig config) =>
+        _size > 0 && config.MaxCompactionLagMs < long.MaxValue
+        && (now - Math.Min(Created, LastModified) > config.MaxCompactionLagMs
+            || (!_isNew && FirstBatchTimestamp() is > 0 and long first && now - first > config.MaxCompactionLagMs));
 
     /// <summary>
     /// Writes batches at the end, adds index entries by Kafka's rule, and returns the new size. If the write fails, the file is truncated, so that the segment

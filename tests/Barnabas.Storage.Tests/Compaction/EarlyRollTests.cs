@@ -7,7 +7,7 @@ using Barnabas.Storage.Tests.Support;
 
 namespace Barnabas.Storage.Tests.Compaction;
 
-/// <summary>The cleaner closes the active segment of a coordinator's log itself.</summary>
+/// <summary>The cleaner closes an active segment itself: that of a coordinator's log, and one that has reached its lag.</summary>
 public sealed class EarlyRollTests : IDisposable
 {
     private const int Megabyte = LogCompaction.MinRolledBytes;
@@ -102,6 +102,29 @@ public sealed class EarlyRollTests : IDisposable
         _manager.CompactNext(new CompactionOptions { MayExpire = static _ => false }, TestContext.Current.CancellationToken);
 
         Assert.Equal(11, _log.Committed().Count);
+    }
+
+    [Theory]
+    [InlineData(-1_000_000_000)]
+    [InlineData(0)]
+    [InlineData(1_000_000)]
+    public void Tombstone_erases_in_a_quiet_log_after_the_maximum_lag_whatever_its_timestamp(long skewMs)
+    {
+        _log.UpdateConfig(Config with { RollsForCompaction = false, MaxCompactionLagMs = 5000, MinCleanableDirtyRatio = 1 });
+        _log.Put(_fixture.Now + skewMs, ("ann", "address"), ("bob", "address"));
+        _log.Put(_fixture.Now + skewMs, ("ann", null));
+
+        _fixture.Clock.Advance(TimeSpan.FromMilliseconds(5000));
+        Clean();
+        Assert.Equal((3, 1), (_log.Committed().Count, SegmentFiles));
+
+        _fixture.Clock.Advance(TimeSpan.FromMilliseconds(1));
+        Clean();
+        Assert.Equal((2, 2), (_log.Committed().Count, SegmentFiles));
+
+        _fixture.Clock.Advance(TimeSpan.FromHours(1));
+        Clean();
+        Assert.Equal(2, SegmentFiles);
     }
 
     private void Write(int records, Func<int, string> keyOf)
