@@ -105,7 +105,7 @@ public sealed class SimulatedNodesTests
 
     [Fact]
     [Slow]
-    public void A_clean_stop_neither_loses_nor_doubles_a_record() =>
+    public void Clean_stops_and_planned_moves_neither_lose_nor_double_a_record() =>
         Assert.All(Enumerable.Range(5, Storm.IsOn ? 60 : 4), static seed => AssertPassed(StopRun.Run(seed)));
 
     [Fact]

@@ -45,6 +45,7 @@ internal sealed class RetryingWriter(World world, Client client, TopicPlan topic
 
     public void Start() => client.Start(async () =>
     {
+        _isStopped = false;
         while (!_isStopped)
         {
             int number = Sent++;

@@ -1,3 +1,6 @@
+using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Messages;
 using Barnabas.Simulation.Nodes.Blackouts;
 using Barnabas.Simulation.Nodes.Records;
 using Barnabas.Simulation.Nodes.ZooKeeperMode;
@@ -6,7 +9,8 @@ namespace Barnabas.Simulation.Nodes.Stops;
 
 /// <summary>
 /// The nodes are restarted one by one, under producers without idempotence. Each record must be stored exactly once. In some
-/// runs another node freezes during the stop, which excuses duplicates, and losses with acks=1.
+/// runs another node freezes during the stop, which excuses duplicates, and losses with acks=1. Otherwise, planned moves of the
+/// leaders follow, under the producer with acks=all.
 /// </summary>
 internal sealed class StopRun
 {
@@ -31,7 +35,7 @@ internal sealed class StopRun
         MetadataHome home = seed % 3 == 0 ? MetadataHome.ZooKeeper : MetadataHome.KRaft;
         _settings = Settings.Of(_random, draw.Of(seed, home) & Possible, home) with { BuffersInPauses = true };
 
-        // Only a stop may move a leadership.
+        // Only the run itself may move a leadership.
         _settings.Properties["auto.leader.rebalance.enable"] = "false";
         if (home == MetadataHome.ZooKeeper && _random.Next(2) == 0)
         {
@@ -70,11 +74,28 @@ internal sealed class StopRun
             Restart(id);
         }
 
-        Array.ForEach(_writers, static writer => writer.Stop());
-        Require(() => _writers.All(static writer => writer.HasStopped), "A record is never acknowledged.");
+        StopWriters();
+        if (!_hasSecondFailure)
+        {
+            RetryingWriter writer = _writers[1];
+            int first = writer.Sent;
+            writer.Start();
+            MoveLeaders(writer);
+            StopWriters();
+
+            // A request may queue until its broker leads again, and be overtaken meanwhile.
+            writer.Repeated.UnionWith(Enumerable.Range(first, writer.Sent - first));
+        }
+
         string work = _world.Failure is null ? string.Join("; ", _writers.Select(Check)) : "";
         string kind = _hasSecondFailure ? $"{_settings.Home} with a frozen node" : $"{_settings.Home}";
         return new Outcome(seed, _world.Trace.Hash, $"{kind}: {work}", _settings.Features, _world.Failure);
+    }
+
+    private void StopWriters()
+    {
+        Array.ForEach(_writers, static writer => writer.Stop());
+        Require(() => _writers.All(static writer => writer.HasStopped), "A record is never acknowledged.");
     }
 
     private void Restart(int id)
@@ -92,6 +113,40 @@ internal sealed class StopRun
         node.Rest(Seconds(0, 1));
         Settle();
         _world.RunFor(Seconds(0.2, 1));
+    }
+
+    /// <summary>Elects other preferred leaders, and then reassigns each partition without its leader, and back.</summary>
+    private void MoveLeaders(RetryingWriter writer)
+    {
+        Client admin = _machines.NewClient();
+        string topic = writer.Topic.Name;
+        int[] brokers = [.. Enumerable.Range(1, Machines.Count)];
+        for (int round = 0; round < 2; round++)
+        {
+            Reassign(leader => [.. brokers.Where(id => id != leader), leader]);
+            var election = new ElectLeadersRequest { TimeoutMs = Client.TimeoutMs, TopicPartitions = [new() { Topic = topic, Partitions = [.. PartitionsOf(writer)] }] };
+            AskAll(node => admin.AskAsync(node, ApiKey.ElectLeaders, election));
+            Require(() => PartitionsOf(writer).All(index => StateOf(index).Leader == StateOf(index).Replicas[0]), "The preferred leaders are not elected.");
+            _world.RunFor(Seconds(0.2, 1));
+            Reassign(leader => [.. brokers.Where(id => id != leader)]);
+        }
+
+        PartitionRegistration StateOf(int index) => _ledger.Find(topic, index)!;
+
+        // In ZooKeeper mode, only the controller takes these requests.
+        void AskAll(Func<int, Task> ask) => Array.ForEach(brokers, id => admin.Start(() => ask(id - 1)));
+
+        void Reassign(Func<int, List<int>> replicasAfter)
+        {
+            List<AlterPartitionReassignmentsRequest.ReassignablePartition> moves =
+                [.. PartitionsOf(writer).Select(index => new AlterPartitionReassignmentsRequest.ReassignablePartition { PartitionIndex = index, Replicas = replicasAfter(StateOf(index).Leader) })];
+            var request = new AlterPartitionReassignmentsRequest { TimeoutMs = Client.TimeoutMs, Topics = [new() { Name = topic, Partitions = moves }] };
+            AskAll(node => admin.AskAsync(node, ApiKey.AlterPartitionReassignments, request));
+            Require(
+                () => moves.All(move => StateOf(move.PartitionIndex) is var state && state.Replicas.SequenceEqual(move.Replicas!) && state.Isr.Length == state.Replicas.Length),
+                "A reassignment does not finish.");
+            _world.RunFor(Seconds(0.2, 1));
+        }
     }
 
     private void Settle() => Require(
@@ -116,12 +171,12 @@ internal sealed class StopRun
         int[] doubled = [.. stored.CountBy(static number => number).Where(static copies => copies.Value > 1).Select(static copies => copies.Key)];
         if (lost.Length > 0 && (writer.Acks == AcksAll || !_hasSecondFailure))
         {
-            _world.Fail($"A clean stop has lost records with acks={writer.Acks}: {lost.Length}, from {lost[0]}.");
+            _world.Fail($"A clean stop or a planned move has lost records with acks={writer.Acks}: {lost.Length}, from {lost[0]}.");
         }
 
         if (doubled.Length > 0 && !_hasSecondFailure)
         {
-            _world.Fail($"A clean stop has doubled records with acks={writer.Acks}: {doubled.Length}, from {doubled[0]}.");
+            _world.Fail($"A clean stop or a planned move has doubled records with acks={writer.Acks}: {doubled.Length}, from {doubled[0]}.");
         }
 
         var partitions = stored.Except(writer.Repeated).GroupBy(number => number % writer.Topic.Partitions);

@@ -244,6 +244,10 @@ internal sealed class Partition
     /// </summary>
     internal ValueTask<ErrorCode> WhenCommittedAsync(in AppendResult appended, TimeSpan limit) => _leadership.WhenCommittedAsync(appended.LastOffset + 1, appended.LeaderEpoch, limit);
 
+    /// <summary>Whether another leader has committed records for which this broker can no longer wait.</summary>
+    internal async Task<bool> IsCommittedBySuccessorAsync(AppendResult appended) =>
+        !IsDeposed && appended.LastOffset < await _context.AskSuccessor(this, appended.LeaderEpoch).ConfigureAwait(false);
+
     /// <inheritdoc cref="LeaderState.IsOnProposedIsr"/>
     internal bool IsOnProposedIsr(in AppendResult appended) => _leadership.IsOnProposedIsr(appended.LastOffset + 1, appended.LeaderEpoch);
 
@@ -472,7 +476,12 @@ internal sealed class Partition
     {
         Task<ErrorCode> flushing = Log.Flusher.FlushAsync();
         OfferToFollowers(appended);
-        return OnDurable(AfterFlush(appended, await flushing.ConfigureAwait(false)), []);
+        ErrorCode flush = await flushing.ConfigureAwait(false);
+
+        // A reassignment closes the log of the leader that it removes, whose successor may have the records.
+        return flush != ErrorCode.None && !Role.IsLeader && await IsCommittedBySuccessorAsync(appended).ConfigureAwait(false)
+            ? appended
+            : OnDurable(AfterFlush(appended, flush), []);
     }
 
     private AppendResult AfterFlush(in AppendResult appended, ErrorCode flush) =>

@@ -68,6 +68,9 @@ internal sealed record ReplicationContext
     /// <summary>Null if this broker hands nothing over when it stops.</summary>
     public WriteHold? Hold { get; init; }
 
+    /// <summary>Returns the offset below which a later leader has committed this broker's records of a leader epoch.</summary>
+    public Func<Partition, int, Task<long>> AskSuccessor { get; init; } = static (_, _) => Task.FromResult(0L);
+
     /// <summary>Called when an append has failed, usually because its disk is full.</summary>
     public required Action<PartitionLog> OnRefused { get; init; }
 

@@ -31,6 +31,8 @@ internal sealed partial class ReplicationPart : BackgroundPart
     private readonly MetadataPart _metadata;
     private readonly StoragePart _storage;
     private readonly LeaderMoves _leaders;
+    private readonly PeerLinks _successorLinks;
+    private readonly SuccessorInquiry _successors;
     private readonly ReplicaMetrics _metrics;
     private readonly ILogger _logger;
 
@@ -60,6 +62,9 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Lease = new(node.Configuration.BrokerSessionTimeoutMs);
         Hold = new(node.Threads);
         _reminders = new(Followers.Hurry, node.Time);
+        string listener = node.Configuration.InterBrokerListenerName;
+        _successorLinks = new PeerLinks(listener, links.To(listener, $"broker-{node.Id}-predecessor", _logger), Tasks, new Random(node.Options.Seed));
+        _successors = new SuccessorInquiry(node.Id, new PeerQuestions(node.Id, _successorLinks, metadata.Image, node.Time), metadata.Image, Tasks);
         var homes = new ReplicaHomes(node.Id, logs, Report);
         string? metadataDirectory = node.Configuration.ZooKeeper.HasMetadataLog ? node.Configuration.MetadataLogDir : null;
         var foreign = new ForeignLogs(node.Id, logs, homes, storage.Context.Disk, metadataDirectory);
@@ -158,6 +163,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         _metadata.Hosting.Close();
         _reminders.Dispose();
         await _fetchers.DisposeAsync().ConfigureAwait(false);
+        await _successorLinks.DisposeAsync().ConfigureAwait(false);
     }
 
     private long Epoch() => _metadata.Own.Epoch;
@@ -225,6 +231,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Checks = Checks,
         Lease = Lease,
         Hold = Hold,
+        AskSuccessor = _successors.CommittedEndAsync,
         Sickness = new SickFollowers(_node.Id, Links, id => _metadata.Image().Cluster.Broker(id)?.Rack),
         OnRefused = disks.OnRefused,
         OnDamaged = Unhealthy.OnDamaged,

@@ -416,7 +416,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
         }
 
         var appended = WriteAsync(pass, partition, batches, batch);
-        produced.Add(answer, partition, appended, AcknowledgementOf(request.Acks, partition));
+        produced.Add(answer, partition, appended, AcknowledgementOf(request.Acks, partition), isRepeatable: batch is not null);
         return answer;
     }
 
@@ -449,7 +449,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
         }
 
         var answer = new ProduceResponse.PartitionProduceResponse { Index = index };
-        pass.Produced.Add(answer, partition, WriteAsync(pass, partition, envelope, batch: null, arrival), Acknowledgement.Committed);
+        pass.Produced.Add(answer, partition, WriteAsync(pass, partition, envelope, batch: null, arrival), Acknowledgement.Committed, isRepeatable: true);
         return answer;
     }
 

@@ -29,8 +29,9 @@ internal sealed class ProducedBatches
     /// <summary>Whether the producer also waits for other brokers.</summary>
     public bool IsReplicated => _replicated is not null;
 
-    /// <summary>Fills in a partition's part of the response when its append completes.</summary>
-    public void Add(ProduceResponse.PartitionProduceResponse answer, Partition partition, ValueTask<AppendResult> appended, Acknowledgement when)
+    /// <summary>Fills in a partition's part of the response when its append completes. A repeatable batch is not doubled by a retry.</summary>
+    public void Add(
+        ProduceResponse.PartitionProduceResponse answer, Partition partition, ValueTask<AppendResult> appended, Acknowledgement when, bool isRepeatable)
     {
         // Whether the leader may be deposed counts only after the append, which a pause or a slow disk may have delayed.
         bool mayWait = when switch
@@ -39,7 +40,7 @@ internal sealed class ProducedBatches
             Acknowledgement.Appended => !appended.IsCompletedSuccessfully || partition.MayBeDeposed,
             _ => false,
         };
-        Replicated? replicated = mayWait ? new(answer, partition, when) : null;
+        Replicated? replicated = mayWait ? new(answer, partition, when, isRepeatable) : null;
         if (replicated is not null)
         {
             (_replicated ??= new(1)).Add(replicated);
@@ -77,13 +78,23 @@ internal sealed class ProducedBatches
             replicated.BeginWait(limit);
         }
 
+        List<Task>? inquiries = null;
         foreach (Replicated replicated in _replicated)
         {
             var outcome = await replicated.Wait.ConfigureAwait(false);
-            if (outcome != ErrorCode.None)
+            if (outcome == ErrorCode.NotLeaderOrFollower && !replicated.IsRepeatable)
+            {
+                (inquiries ??= []).Add(replicated.RefuseUnlessCommittedAsync());
+            }
+            else if (outcome != ErrorCode.None)
             {
                 replicated.Answer.ErrorCode = outcome;
             }
+        }
+
+        if (inquiries is not null)
+        {
+            await Task.WhenAll(inquiries).ConfigureAwait(false);
         }
     }
 
@@ -118,7 +129,7 @@ internal sealed class ProducedBatches
         error is not (ErrorCode.CorruptMessage or ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.KafkaStorageError);
 
     /// <summary>Records that have to reach the followers, if they were appended.</summary>
-    private sealed class Replicated(ProduceResponse.PartitionProduceResponse answer, Partition partition, Acknowledgement when)
+    private sealed class Replicated(ProduceResponse.PartitionProduceResponse answer, Partition partition, Acknowledgement when, bool isRepeatable)
     {
         private static readonly TimeSpan FirstCheck = TimeSpan.FromMilliseconds(10);
         private static readonly TimeSpan MaxCheckInterval = TimeSpan.FromMilliseconds(250);
@@ -129,7 +140,18 @@ internal sealed class ProducedBatches
 
         public ValueTask<ErrorCode> Wait { get; private set; }
 
+        public bool IsRepeatable => isRepeatable;
+
         public void BeginWait(TimeSpan limit) => Wait = WaitAsync(limit);
+
+        /// <summary>Concludes records whose leader has moved. A refusal of records that the successor has would double them.</summary>
+        public async Task RefuseUnlessCommittedAsync()
+        {
+            if (!await partition.IsCommittedBySuccessorAsync(Appended!.Value).ConfigureAwait(false))
+            {
+                Answer.ErrorCode = ErrorCode.NotLeaderOrFollower;
+            }
+        }
 
         private ValueTask<ErrorCode> WaitAsync(TimeSpan limit)
         {
