@@ -106,6 +106,7 @@ internal sealed class BrokerParts
         _controllers = parts.Add(new ListenersPart(node, isOfController: true, tls, authentication.Sasl, () => Dispatcher(Handlers!.Controller, null)));
         var following = parts.Add(new FollowingPart(node, metadata));
         _clients = parts.Add(new ListenersPart(node, isOfController: false, tls, authentication.Sasl, () => Dispatcher(Handlers!.Broker, quotas.Clients)));
+        parts.Add(new RevokedSessions(node, _controllers, _clients));
 
         // Declared in both modes, so that the same dashboards fit.
         var shareMetrics = new ShareStateMetrics(node.Instruments);

@@ -36,7 +36,7 @@ internal enum CloseCause : byte
     /// <summary>The server wants the peer to reconnect to another server.</summary>
     SentAway,
 
-    /// <summary>The server stopped.</summary>
+    /// <summary>The server stopped, or ended this connection after its last response.</summary>
     Stopped,
 
     /// <summary>The memory budget had no room for a request, or a slow peer held memory that others needed.</summary>

@@ -152,12 +152,14 @@ internal sealed class ServerConnection
         _ended.Complete();
     }
 
+    public bool IsStopping => _stopping;
+
     /// <summary>Starts no further requests, and closes the connection when those in progress are complete.</summary>
     public async Task StopAsync()
     {
         _stopping = true;
         await Responses.DrainAsync().ConfigureAwait(false);
-        Close(CloseCause.Stopped, "the server is stopping", null);
+        Close(CloseCause.Stopped, "the server has stopped serving it", null);
         // Another thread may have closed the connection first, and the receive loop may still hold a request.
         await _ended.Task.ConfigureAwait(false);
     }

@@ -229,6 +229,31 @@ internal sealed class SocketServer : IAsyncDisposable
     }
 
     /// <summary>
+    /// Starts no further request of the matching connections, and returns those connections. Each closes when its requests in
+    /// progress are complete, or after <paramref name="patience"/>.
+    /// </summary>
+    internal List<ConnectionContext> CloseWhenAnswered(Func<ConnectionContext, bool> isMeant, TimeSpan patience)
+    {
+        List<ConnectionContext> closing = [];
+        foreach ((_, ServerConnection connection) in _connections)
+        {
+            if (!connection.IsStopping && !connection.IsClosed && isMeant(connection.Context))
+            {
+                closing.Add(connection.Context);
+                _ = CloseAsync(connection);
+            }
+        }
+
+        return closing;
+
+        async Task CloseAsync(ServerConnection connection)
+        {
+            await connection.StopAsync().WaitAsync(patience, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            connection.Close(CloseCause.Stopped, "its requests took too long to finish", null);
+        }
+    }
+
+    /// <summary>
     /// Stops accepting connections and starting requests, waits up to <paramref name="patience"/> for the requests in progress to complete, and closes all
     /// connections.
     /// </summary>

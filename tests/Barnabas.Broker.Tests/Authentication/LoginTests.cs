@@ -69,7 +69,7 @@ public sealed class LoginTests : IAsyncDisposable
         await producer.SendAsync(new("orders", "k", "before"));
 
         await AlterAsync(ScramAlteration.Delete("carol", ScramMechanism.Sha256));
-        _node.Broker.Disconnect();
+        await UntilClosedAsync("carol");
         consumer.Subscribe(["orders"]);
         await Assert.ThrowsAsync<KafkaAuthenticationException>(async () => await producer.SendAsync(new("orders", "k", "refused")));
         await Assert.ThrowsAsync<KafkaAuthenticationException>(async () => await consumer.PollAsync(Bound));
@@ -137,6 +137,61 @@ public sealed class LoginTests : IAsyncDisposable
         Assert.Contains("requires a SASL login: set security.protocol", (await Assert.ThrowsAsync<KafkaAuthenticationException>(() => without.ListTopicsAsync())).Message);
         Assert.Contains("does not use SASL on this port", (await Assert.ThrowsAsync<KafkaAuthenticationException>(() => needless.ListTopicsAsync())).Message);
         Assert.Contains("set sasl.mechanism to PLAIN or SCRAM-SHA-256", await _node.RefusalAsync(SaslOptions.ScramSha512("alice", Password)));
+    }
+
+    [Fact]
+    public async Task A_changed_password_ends_the_sessions_of_that_user_only()
+    {
+        await _node.StartAsync();
+        await AlterAsync(ScramAlteration.Upsert("carol", ScramMechanism.Sha256, Password));
+        await AlterAsync(ScramAlteration.Upsert("dave", ScramMechanism.Sha256, Password));
+        await using AdminClient carol = _node.Admin(SaslOptions.ScramSha256("carol", Password));
+        await using AdminClient dave = _node.Admin(SaslOptions.ScramSha256("dave", Password));
+        await Task.WhenAll(carol.ListTopicsAsync(), dave.ListTopicsAsync());
+
+        await AlterAsync(ScramAlteration.Upsert("carol", ScramMechanism.Sha256, $"new-{Password}"));
+        await UntilClosedAsync("carol");
+
+        await Assert.ThrowsAsync<KafkaAuthenticationException>(() => carol.ListTopicsAsync());
+        Assert.DoesNotContain("connections of User:dave", _node.Log);
+    }
+
+    [Fact]
+    [Slow]
+    public async Task A_producer_that_knows_the_password_loses_nothing_when_its_sessions_end()
+    {
+        await _node.StartAsync();
+        await AlterAsync(ScramAlteration.Upsert("carol", ScramMechanism.Sha256, Password));
+        await using KafkaProducer<string, string> producer = new(_node.Client(new ProducerOptions(), SaslOptions.ScramSha256("carol", Password)));
+        await producer.SendAsync(new("orders", "k", "first"));
+
+        // The same password gets a new salt, so the credential changes.
+        Task changing = AlterAsync(ScramAlteration.Upsert("carol", ScramMechanism.Sha256, Password)).ContinueWith(_ => UntilClosedAsync("carol"), TaskScheduler.Default).Unwrap();
+        long sent = 1;
+        for (; !changing.IsCompleted; sent++)
+        {
+            Assert.Equal(sent, (await producer.SendAsync(new("orders", "k", "during"))).Offset);
+        }
+
+        await changing;
+        Assert.Equal(sent, (await producer.SendAsync(new("orders", "k", "last"))).Offset);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_sessions_of_a_delegation_token_end_with_the_token_or_with_its_owner(bool deletesOwner)
+    {
+        await _node.StartAsync(("delegation.token.secret.key", Password));
+        await AlterAsync(ScramAlteration.Upsert("carol", ScramMechanism.Sha256, Password));
+        await using AdminClient owner = _node.Admin(SaslOptions.ScramSha256("carol", Password));
+        var token = await owner.CreateDelegationTokenAsync();
+        await using AdminClient holder = _node.Admin(SaslOptions.DelegationToken(token.TokenId, Convert.ToBase64String(token.Hmac.Span)));
+        await holder.ListTopicsAsync();
+
+        await (deletesOwner ? AlterAsync(ScramAlteration.Delete("carol", ScramMechanism.Sha256)) : owner.ExpireDelegationTokenAsync(token.Hmac));
+
+        await Wait.UntilAsync(async () => await Record.ExceptionAsync(() => holder.ListTopicsAsync()) is KafkaAuthenticationException);
     }
 
     [Fact]
@@ -313,6 +368,9 @@ public sealed class LoginTests : IAsyncDisposable
             return false;
         }
     });
+
+    private Task UntilClosedAsync(string user) =>
+        Wait.UntilAsync(() => Task.FromResult(_node.Log.Contains($"connections of User:{user}, whose credential has been deleted or changed")));
 
     private async Task AlterAsync(ScramAlteration alteration)
     {

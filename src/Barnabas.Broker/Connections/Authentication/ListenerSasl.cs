@@ -21,6 +21,9 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
 
     public bool IsOfControllers => _configuration.ControllerListenerNames.Contains(name);
 
+    /// <summary>Whether other nodes log in to this listener.</summary>
+    public bool IsBetweenNodes => IsOfControllers || (name == _configuration.InterBrokerListenerName && _configuration.ExpectsOtherNodes);
+
     public string[] Enabled =>
         [.. ConfigValue.ParseList(_settings.Text(SaslEnabledMechanisms.Name)!)
             .Select(mechanism => SaslMechanisms.Require(_settings.NameOf(SaslEnabledMechanisms.Name), mechanism))

@@ -9,7 +9,11 @@ internal abstract record LoginStep
     public sealed record Challenge(byte[] Reply) : LoginStep;
 
     /// <summary>The client is authenticated as <paramref name="Principal"/>, until its credential expires, if ever.</summary>
-    public sealed record Accepted(byte[] Reply, KafkaPrincipal Principal, DateTimeOffset? ExpiresAt = null) : LoginStep;
+    public sealed record Accepted(byte[] Reply, KafkaPrincipal Principal, DateTimeOffset? ExpiresAt = null) : LoginStep
+    {
+        /// <summary>Says whether the credential has been deleted or changed since. Null if the metadata does not hold the credential.</summary>
+        public Func<bool>? IsRevoked { get; init; }
+    }
 
     /// <param name="Message">For the client. It does not reveal whether a user exists.</param>
     /// <param name="Detail">For the broker's log.</param>

@@ -68,6 +68,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
         ScramAccounts accounts = new(ScramHash.Of(settings.Mechanism), image, options.Time)
         {
             Tokens = options.Configuration.TokenSettings,
+            NodeUser = listener.IsBetweenNodes ? settings.Jaas["username"] : null,
             Own = listener.IsOfControllers && (settings.Jaas["username"], settings.Jaas["password"]) is ({ } user, { Length: > 0 } password) ? (user, password) : null,
         };
         return () => new ScramExchange(accounts, ScramHash.NewNonce());

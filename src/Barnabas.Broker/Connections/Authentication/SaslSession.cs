@@ -33,6 +33,8 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
     /// <summary>When the latest re-authentication began; null until there is one.</summary>
     private long? _renewalMs;
 
+    private Func<bool>? _isRevoked;
+
     private enum Stage
     {
         Handshake,
@@ -45,6 +47,9 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
         LoggedIn,
         Ended,
     }
+
+    /// <summary>Whether the credential of the latest login has been deleted or changed. Any thread may ask.</summary>
+    public bool IsRevoked => Volatile.Read(ref _isRevoked)?.Invoke() == true;
 
     private long Now => listener.Time.MonotonicMs;
 
@@ -155,6 +160,11 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
             step = LoginStep.Refused.Openly($"a re-authentication cannot change the principal from {connection.Principal} to {other}");
         }
 
+        if (step is LoginStep.Accepted login && !TryAdopt(login))
+        {
+            step = LoginStep.Refused.Discreetly(_mechanism!.Name, $"the credential of {login.Principal.Name} changed during the login");
+        }
+
         switch (step)
         {
             case LoginStep.Challenge challenge:
@@ -186,6 +196,13 @@ internal sealed class SaslSession(SaslListener listener, ConnectionContext conne
                 request.Complete(LoginFrames.Bare(bytes));
             }
         }
+    }
+
+    /// <summary>Publishes the login's credential before checking it, so that either this check or the next sweep sees a change.</summary>
+    private bool TryAdopt(LoginStep.Accepted login)
+    {
+        Interlocked.Exchange(ref _isRevoked, login.IsRevoked);
+        return !IsRevoked;
     }
 
     private void Begin(LoginStep.Accepted login, bool canRenew)

@@ -31,6 +31,7 @@ internal static class ScramControl
 
             if (!error.IsFailure)
             {
+                records.AddRange(TokenRemovals(image, record!));
                 records.Add(new(record!, 0));
             }
 
@@ -39,6 +40,15 @@ internal static class ScramControl
 
         return ControllerResults.InBatches(records, response);
     }
+
+    /// <summary>Deleting a user's last credential removes the user's delegation tokens, which would go on logging in as that user.</summary>
+    private static IEnumerable<VersionedRecord> TokenRemovals(MetadataImage image, IMetadataRecord change) =>
+        change is RemoveUserScramCredentialRecord removal && !image.Scram.Credentials.ContainsKey((removal.Name, removal.Mechanism == Sha256 ? Sha512 : Sha256))
+            ? image.DelegationTokens.Tokens.Values.Where(token => token.Owner == $"User:{removal.Name}")
+                .Select(static token => token.TokenId)
+                .Order(StringComparer.Ordinal)
+                .Select(static id => new VersionedRecord(new RemoveDelegationTokenRecord { TokenId = id }, 0))
+            : [];
 
     private static (ApiError, IMetadataRecord?) Delete(MetadataImage image, AlterUserScramCredentialsRequest.ScramCredentialDeletion deletion)
     {

@@ -11,4 +11,7 @@ internal sealed record ScramAccount(KafkaPrincipal? Principal, ReadOnlyMemory<by
 {
     /// <summary>When a delegation token expires.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <inheritdoc cref="LoginStep.Accepted.IsRevoked"/>
+    public Func<bool>? IsRevoked { get; init; }
 }

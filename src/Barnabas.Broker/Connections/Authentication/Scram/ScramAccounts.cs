@@ -28,6 +28,12 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     /// </summary>
     public (string User, string Password)? Own { private get; init; }
 
+    /// <summary>
+    /// The user as which the nodes log in to this listener. A change of its password ends no session, because each node gets
+    /// the new password only with its restart.
+    /// </summary>
+    public string? NodeUser { private get; init; }
+
     /// <summary>Advice for the log on how to add an unknown user.</summary>
     public string Advice => Own is var (user, _)
         ? $"controllers must all log in as one user ({user} here), because others are unknown until a leader is elected"
@@ -37,6 +43,16 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     {
         UserScramCredentialRecord? record = image().Scram.Credentials.GetValueOrDefault((name, hash.Code));
         ScramAccount account = record is null ? Decoy(name) : new(KafkaPrincipal.User(name), record.Salt, record.Iterations, (record.StoredKey, record.ServerKey));
+        if (record is not null && name != NodeUser)
+        {
+            // The keys are compared, because a snapshot replaces every record.
+            account = account with
+            {
+                IsRevoked = () => !image().Scram.Credentials.TryGetValue((name, hash.Code), out var now)
+                    || !now.StoredKey.Span.SequenceEqual(record.StoredKey.Span),
+            };
+        }
+
         return Own is var (user, password) && user == name
             ? _derived.GetValue(record ?? (object)this, _ => Accepting(account, password, KafkaPrincipal.User(name)))
             : account;
@@ -68,7 +84,11 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
         {
             string password = Convert.ToBase64String(Tokens.Sign(id));
             long endMs = Math.Min(token.ExpirationTimestamp, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
-            return Accepting(decoy, password, new(type, owner) { IsByToken = true }) with { ExpiresAt = DateTimeOffset.FromUnixTimeMilliseconds(endMs) };
+            return Accepting(decoy, password, new(type, owner) { IsByToken = true }) with
+            {
+                ExpiresAt = DateTimeOffset.FromUnixTimeMilliseconds(endMs),
+                IsRevoked = () => !image().DelegationTokens.Tokens.TryGetValue(id, out var now) || now.ExpirationTimestamp < endMs,
+            };
         });
     }
 

@@ -74,7 +74,8 @@ internal sealed class ScramExchange(ScramAccounts accounts, string ownNonce) : I
         {
             if (accounts.Hash.Verify(Convert.FromBase64String(proof), stored.Span, transcript))
             {
-                return new LoginStep.Accepted(Encoding.UTF8.GetBytes($"v={Convert.ToBase64String(accounts.Hash.Sign(server.Span, transcript))}"), principal, account.ExpiresAt);
+                byte[] signature = Encoding.UTF8.GetBytes($"v={Convert.ToBase64String(accounts.Hash.Sign(server.Span, transcript))}");
+                return new LoginStep.Accepted(signature, principal, account.ExpiresAt) { IsRevoked = account.IsRevoked };
             }
         }
 

@@ -1,0 +1,62 @@
+using Barnabas.Broker.Authentication;
+using Barnabas.Broker.Parts;
+using Barnabas.Broker.Publishing;
+using Barnabas.Metadata.Images;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Broker.Listeners;
+
+/// <summary>
+/// Closes the connections whose SCRAM credential or delegation token has been deleted or changed. It visits the connections
+/// only after such a change, so requests pay nothing.
+/// </summary>
+internal sealed partial class RevokedSessions(NodeContext node, params ListenersPart[] listeners)
+    : BackgroundPart(node.NewTasks(node.Logging.CreateLogger<BrokerSasl>())), IMetadataPublisher
+{
+    /// <summary>How long requests in progress may take. Their responses spare a producer the retry of a stored record.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
+    private readonly ILogger _logger = node.Logging.CreateLogger<BrokerSasl>();
+    private MetadataImage _seen = MetadataImage.Empty;
+
+    /// <summary>The changes that no finished sweep has covered.</summary>
+    private int _changes;
+
+    public override IEnumerable<IMetadataPublisher> Subscribers => [this];
+
+    public void OnMetadataChange(MetadataChange change)
+    {
+        bool isSame = ReferenceEquals(change.Image.Scram, _seen.Scram) && ReferenceEquals(change.Image.DelegationTokens, _seen.DelegationTokens);
+        _seen = change.Image;
+        if (!isSame && Interlocked.Increment(ref _changes) == 1)
+        {
+            Tasks.Threads.Post(SweepUntilCurrent);
+        }
+    }
+
+    private void SweepUntilCurrent()
+    {
+        int covered;
+        do
+        {
+            covered = Volatile.Read(ref _changes);
+            Tasks.Try("ending the sessions of changed credentials", Sweep);
+        }
+        while (Interlocked.Add(ref _changes, -covered) > 0);
+    }
+
+    private void Sweep()
+    {
+        foreach (ListenersPart listener in listeners)
+        {
+            var closing = listener.Server?.CloseWhenAnswered(static connection => connection.Login is SaslSession { IsRevoked: true }, Patience);
+            foreach (var (principal, count) in (closing ?? []).CountBy(static connection => connection.Principal.ToString()))
+            {
+                LogEnded(count, SaslSession.Shortened(principal));
+            }
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Closing {Count} connections of {Principal}, whose credential has been deleted or changed")]
+    private partial void LogEnded(int count, string principal);
+}
