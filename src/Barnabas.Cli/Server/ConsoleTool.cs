@@ -210,7 +210,7 @@ internal sealed class ConsoleTool : Tool
 
             var properties = source.Split(':') is [_, .., var port] && ushort.TryParse(port, out _)
                 ? new Dictionary<string, string> { [ServersKey] = source }
-                : PropertiesText.Load(Cluster.Name, source);
+                : ClientSettings.Load(Cluster.Name, source);
             if (!properties.ContainsKey(ServersKey))
             {
                 throw new UsageException($"{source} has no {ServersKey}. Add the brokers of cluster {name} there.");

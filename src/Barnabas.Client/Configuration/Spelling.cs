@@ -1,3 +1,5 @@
+using Barnabas.Network.Security;
+
 namespace Barnabas.Client.Configuration;
 
 /// <summary>
@@ -8,6 +10,6 @@ internal static class Spelling
 {
     public static bool AreSame(string one, string other) => Plain(one) == Plain(other);
 
-    /// <summary>Returns only the letters and digits, in lower case, which all spellings of a name share.</summary>
-    public static string Plain(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
+    /// <inheritdoc cref="UnknownKeys.Plain"/>
+    public static string Plain(string name) => UnknownKeys.Plain(name);
 }

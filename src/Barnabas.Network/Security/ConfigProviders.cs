@@ -6,7 +6,7 @@ namespace Barnabas.Network.Security;
 
 /// <summary>
 /// Replaces <c>${provider:path:key}</c> and <c>${provider:key}</c> in values, with Kafka's providers for properties files, directories and environment variables
-/// (KIP-297, KIP-993). Text that names no provider of <c>config.providers</c> stays as it is. Immutable.
+/// (KIP-297, KIP-993). A line break at the end of a secret is not a part of it. Immutable.
 /// </summary>
 /// <param name="textOf">Returns the value of <c>config.providers</c> and the keys below it.</param>
 internal sealed partial class ConfigProviders(Func<string, string?> textOf)
@@ -22,7 +22,24 @@ internal sealed partial class ConfigProviders(Func<string, string?> textOf)
     /// <exception cref="SettingException">
     /// A reference cannot be resolved. Kafka would keep its text, which then becomes a password that anybody can guess.
     /// </exception>
-    public string Resolve(string key, string value) => value.Contains("${", StringComparison.Ordinal) ? ReplaceReferences(key, value) : value;
+    public string Resolve(string key, string value) =>
+        ErrorOfUndeclared(key, value) is { } error ? throw new SettingException(error) : ResolveDeclared(key, value);
+
+    /// <summary>Like <see cref="Resolve"/>, but text that names no provider of <c>config.providers</c> stays as it is.</summary>
+    public string ResolveDeclared(string key, string value) => value.Contains("${", StringComparison.Ordinal) ? ReplaceReferences(key, value) : value;
+
+    /// <summary>
+    /// Null unless the value has a variable that no provider replaces. Mapping rules name their groups in that way, and paths are
+    /// checked where they are opened.
+    /// </summary>
+    public string? ErrorOfUndeclared(string key, string value) =>
+        value.Contains("${", StringComparison.Ordinal) && !PropertyLine.IsPath(key) && !key.EndsWith(".rules", StringComparison.Ordinal) && HasUndeclared(value)
+            ? $"{key} has a reference ${{...}} that nothing replaces: write it as ${{env:NAME}} or ${{file:PATH:KEY}}, and declare that "
+                + $"provider with {Key} and {Key}.NAME.class."
+            : null;
+
+    private bool HasUndeclared(string value) =>
+        AnyVariable().Matches(value).Any(variable => !variable.Groups["rest"].Success || !Split(textOf(Key)).Contains(variable.Groups["name"].Value));
 
     /// <summary>A separate method, so that a startup without references does not load the regular expression library.</summary>
     private string ReplaceReferences(string key, string value) => Reference().Replace(value, reference =>
@@ -30,7 +47,16 @@ internal sealed partial class ConfigProviders(Func<string, string?> textOf)
         string provider = reference.Groups["provider"].Value;
         try
         {
-            return Split(textOf(Key)).Contains(provider) ? Read($"{Key}.{provider}", reference.Groups["path"].Value, reference.Groups["name"].Value) : reference.Value;
+            if (!Split(textOf(Key)).Contains(provider))
+            {
+                return reference.Value;
+            }
+
+            string text = Read($"{Key}.{provider}", reference.Groups["path"].Value, reference.Groups["name"].Value).TrimEnd('\r', '\n');
+
+            // Kafka inserts a secret as it is, so one that is already escaped for JAAS stays so.
+            bool isInJaasQuotes = key.EndsWith("jaas.config", StringComparison.Ordinal) && value.AsSpan(0, reference.Index).EndsWith("=\"");
+            return isInJaasQuotes && !EscapedForJaas().IsMatch(text) ? text.Replace(@"\", @"\\").Replace("\"", "\\\"") : text;
         }
         catch (SettingException e)
         {
@@ -38,8 +64,7 @@ internal sealed partial class ConfigProviders(Func<string, string?> textOf)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or FormatException)
         {
-            // The message of a FormatException may quote the file.
-            throw new SettingException($"{key} refers to {reference.Value}, which cannot be read ({(e is FormatException ? "the file is malformed" : e.Message.TrimEnd('.'))}): correct the reference or the file.");
+            throw new SettingException($"{key} refers to {reference.Value}, which cannot be read ({e.Message.TrimEnd('.')}): correct the reference or the file.");
         }
     });
 
@@ -55,7 +80,8 @@ internal sealed partial class ConfigProviders(Func<string, string?> textOf)
 
         return type[(type.LastIndexOf('.') + 1)..] switch
         {
-            "FileConfigProvider" => JavaProperties.Parse(SmallFile.Read(Allowed(prefix, path))).GetValueOrDefault(name) ?? throw new SettingException($"{path} has no key {name}: add it"),
+            "FileConfigProvider" => TypedSettings.Parse(SmallFile.Read(Allowed(prefix, path)), name.Equals, isLiteral: true).GetValueOrDefault(name)
+                ?? throw new SettingException($"{path} has no key {name}: add it"),
             "DirectoryConfigProvider" => SmallFile.TextOf(SmallFile.Read(Allowed(prefix, Path.Join(path, name)))),
             "EnvVarConfigProvider" => Variable(prefix, name),
             _ => throw new SettingException($"{prefix}.class is '{type}': set it to FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider of org.apache.kafka.common.config.provider"),
@@ -96,4 +122,10 @@ internal sealed partial class ConfigProviders(Func<string, string?> textOf)
     /// <summary>The path ends at its first colon, unless that follows the letter of a Windows drive.</summary>
     [GeneratedRegex(@"\$\{(?<provider>[^${}:]*):(?:(?<path>(?:[A-Za-z]:[\\/])?[^}:]*):)?(?<name>[^}]*)\}")]
     private static partial Regex Reference();
+
+    [GeneratedRegex(@"\$\{(?<name>[A-Za-z_][\w.-]*)(?<rest>:[^}]*)?\}")]
+    private static partial Regex AnyVariable();
+
+    [GeneratedRegex("""\A(?:[^"\\]|\\["\\])*\z""")]
+    private static partial Regex EscapedForJaas();
 }

@@ -45,7 +45,19 @@ internal static partial class UnknownKeys
         return string.Join(", ", hidden == 0 ? shown : shown.Append(note));
     }
 
-    private static bool IsNear(ReadOnlySpan<char> one, ReadOnlySpan<char> other, int typos)
+    /// <summary>
+    /// Returns the letters and digits of ASCII in lower case, which all spellings of a name share. The marks with which other formats
+    /// begin a comment stay, so that such a line is not taken for a setting.
+    /// </summary>
+    public static string Plain(string name) => string.Concat(name
+        .Select(static letter => letter is >= '！' and <= '～' ? (char)(letter - '！' + '!') : letter)
+        .Where(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ';' or '/' or '#')).ToLowerInvariant();
+
+    /// <summary>The error for a key that is a known one in another spelling.</summary>
+    public static string Misspelt(string key, string meant) =>
+        $"The key {TypedSettings.Visible(key)} has no effect in this spelling: write {meant}, or remove the line.";
+
+    public static bool IsNear(ReadOnlySpan<char> one, ReadOnlySpan<char> other, int typos)
     {
         while (!one.IsEmpty && !other.IsEmpty && char.ToLowerInvariant(one[0]) == char.ToLowerInvariant(other[0]))
         {

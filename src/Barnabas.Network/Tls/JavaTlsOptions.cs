@@ -1,6 +1,5 @@
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
-using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Java;
 
 namespace Barnabas.Network.Tls;
@@ -132,7 +131,7 @@ internal static class JavaTlsOptions
     {
         try
         {
-            return JavaProperties.Parse(SmallFile.Read(path));
+            return TypedSettings.Parse(SmallFile.Read(path), static _ => false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException or FormatException)
         {

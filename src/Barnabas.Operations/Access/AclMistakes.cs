@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Barnabas.Client.Administration.Security;
+using Barnabas.Network.Tls;
 using AddressRange = Barnabas.Metadata.Security.AddressRange;
 
 namespace Barnabas.Operations.Access;
@@ -9,7 +10,7 @@ namespace Barnabas.Operations.Access;
 /// <param name="prefixHint">How the user asks for a prefix in this front end, such as <c>set prefixed: true</c>.</param>
 /// <param name="wayOut">What to do if an odd name is meant.</param>
 internal sealed class AclMistakes(
-    string prefixHint, string wayOut = "If the name is correct, add the ACL with barnabas acls --add.")
+    string prefixHint, string wayOut = "If the name is correct, add the ACL with barnabas acls --add --force.")
 {
     private const string Wildcard = "*", UserType = "User:";
 
@@ -40,7 +41,7 @@ internal sealed class AclMistakes(
         string name = principal[UserType.Length..];
         return name is "" ? "The user's name is missing."
             : name != Wildcard && name.Contains('*') ? $"In the user {name}, * is only a character. Name one user, or use * alone for everybody. {wayOut}"
-            : AtEdges("user", name);
+            : AtEdges("user", name) ?? (DistinguishedName.ErrorOfTyped(name) is { } error ? $"{error} {wayOut}" : null);
     }
 
     private static string? InHost(string host, bool matchesRanges)

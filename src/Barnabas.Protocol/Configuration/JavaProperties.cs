@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Barnabas.Protocol.Configuration;
 
@@ -9,58 +10,92 @@ namespace Barnabas.Protocol.Configuration;
 /// </summary>
 public static class JavaProperties
 {
-    /// <summary>The properties of a whole file, for example <c>JavaProperties.Parse(File.ReadAllBytes("client.properties"))</c>.</summary>
-    /// <param name="file">UTF-8, or ISO-8859-1 if it is not valid UTF-8; a byte-order mark may say otherwise.</param>
-    /// <exception cref="FormatException">An escape is malformed.</exception>
-    public static Dictionary<string, string> Parse(ReadOnlySpan<byte> file) => Parse(TextFile.Decode(file));
+    /// <summary>Java recognizes only these. .NET also breaks at others, such as a form feed, which is white space here.</summary>
+    private static readonly string[] LineEnds = ["\r\n", "\n", "\r"];
 
-    /// <exception cref="FormatException">An escape is malformed.</exception>
-    public static Dictionary<string, string> Parse(string text)
+    /// <summary>The properties of a whole file, for example <c>JavaProperties.Parse(File.ReadAllBytes("client.properties"))</c>.</summary>
+    /// <param name="file">UTF-8, or ISO-8859-1 in the lines that are not valid UTF-8; a byte-order mark may say otherwise.</param>
+    /// <exception cref="FormatException">The file mixes encodings, or a backslash that was meant as a character would vanish.</exception>
+    public static Dictionary<string, string> Parse(ReadOnlySpan<byte> file) => Parse(Decode(file));
+
+    /// <exception cref="FormatException">A backslash that was meant as a character would vanish.</exception>
+    public static Dictionary<string, string> Parse(string text) => Parse(text, static line => line.Misreading);
+
+    /// <param name="text">The whole file.</param>
+    /// <param name="errorOf">Returns why a line must not be used, or null. Lines that a later one replaces are not asked about.</param>
+    internal static Dictionary<string, string> Parse(string text, Func<PropertyLine, string?> errorOf)
     {
         Dictionary<string, string> properties = new(StringComparer.Ordinal);
-        foreach (var (number, line) in LogicalLines(text))
+        foreach (PropertyLine line in Lines(text).Reverse().DistinctBy(static line => line.Key).Reverse())
         {
-            int end = KeyEnd(line);
-            int value = SkipBlanks(line, end);
-            if (value < line.Length && line[value] is '=' or ':')
-            {
-                value = SkipBlanks(line, value + 1);
-            }
-
-            properties[Unescape(line.AsSpan(0, end), number)] = Unescape(line.AsSpan(value), number);
+            properties[line.Key] = errorOf(line) is { } error ? throw new FormatException($"{line.Place} {error}.") : line.Value;
         }
 
         return properties;
     }
 
-    /// <summary>Returns the logical lines, with comments and blank lines removed and continuations joined, each with its starting line number.</summary>
-    private static IEnumerable<(int Number, string Line)> LogicalLines(string text)
+    /// <summary>Decides line by line, so that one byte in a comment does not change how the rest is read.</summary>
+    internal static string Decode(ReadOnlySpan<byte> file)
     {
-        // Java recognizes only these three line endings. .NET's own readers also break at others, such as a form feed, which is white space here.
-        string[] lines = text.Split(["\r\n", "\n", "\r"], StringSplitOptions.None);
-        StringBuilder continued = new();
-        int first = 0;
+        using var reader = new StreamReader(new MemoryStream(file.ToArray()), Encoding.Latin1);
+        string[] lines = reader.ReadToEnd().Split(LineEnds, StringSplitOptions.None);
+        for (int i = 0; i < lines.Length; i++)
+        {
+            // UTF-16 read as bytes has a NUL in each letter of ASCII. Bytes read as UTF-16 have no such letter.
+            if (lines[i].Contains('\0')
+                || (reader.CurrentEncoding is UnicodeEncoding && lines[i].Trim() is [_, ..] line && !line.Any(char.IsAscii)))
+            {
+                throw new FormatException($"line {i + 1} has another encoding than the file begins with, such as the UTF-16 "
+                    + "that >> appends in Windows PowerShell. Type the line again, and save the file as UTF-8.");
+            }
+
+            if (reader.CurrentEncoding.IsSingleByte && Encoding.Latin1.GetBytes(lines[i]) is var bytes && Utf8.IsValid(bytes))
+            {
+                lines[i] = Encoding.UTF8.GetString(bytes);
+            }
+        }
+
+        return string.Join('\n', lines);
+    }
+
+    /// <summary>Returns the logical lines, with comments and blank lines removed and continuations joined.</summary>
+    private static IEnumerable<PropertyLine> Lines(string text)
+    {
+        string[] lines = text.Split(LineEnds, StringSplitOptions.None);
+        List<string> parts = [];
         for (int i = 0; i < lines.Length; i++)
         {
             string line = lines[i].TrimStart(' ', '\t', '\f');
-            if (continued.Length == 0)
+            if (parts.Count == 0 && line is "" or "\\" or ['#' or '!', ..])
             {
-                first = i + 1;
-                if (line.Length == 0 || line[0] is '#' or '!')
-                {
-                    continue;
-                }
+                continue;
             }
 
-            int backslashes = line.Length - line.AsSpan().TrimEnd('\\').Length;
-            bool goesOn = backslashes % 2 == 1;
-            continued.Append(line, 0, goesOn ? line.Length - 1 : line.Length);
-            if (continued.Length > 0 && (!goesOn || i == lines.Length - 1))
+            bool goesOn = PropertyLine.EndsWithEscape(line);
+            parts.Add(goesOn ? line[..^1] : line);
+            if (!goesOn || i == lines.Length - 1)
             {
-                yield return (first, continued.ToString());
-                continued.Clear();
+                yield return Split([.. parts], i + 2 - parts.Count);
+                parts.Clear();
             }
         }
+    }
+
+    private static PropertyLine Split(string[] parts, int number)
+    {
+        string line = string.Concat(parts);
+        int end = KeyEnd(line);
+        int start = SkipBlanks(line, end);
+        if (start < line.Length && line[start] is '=' or ':')
+        {
+            start = SkipBlanks(line, start + 1);
+        }
+
+        string key = Unescape(line.AsSpan(0, end), number, kept: "");
+
+        // Java drops these backslashes too, and the pattern then matches more than its author meant.
+        bool isPattern = key.Contains(".rule", StringComparison.Ordinal) || key.EndsWith(".pattern", StringComparison.Ordinal);
+        return new PropertyLine(number, key, Unescape(line.AsSpan(start), number, isPattern ? ".*+?|^()[]{}" : ""), line[start..], parts);
     }
 
     private static int KeyEnd(string line)
@@ -84,7 +119,7 @@ public static class JavaProperties
         return start;
     }
 
-    private static string Unescape(ReadOnlySpan<char> text, int line)
+    private static string Unescape(ReadOnlySpan<char> text, int line, string kept)
     {
         if (!text.Contains('\\'))
         {
@@ -94,7 +129,7 @@ public static class JavaProperties
         StringBuilder plain = new(text.Length);
         for (int i = 0; i < text.Length; i++)
         {
-            if (text[i] != '\\')
+            if (text[i] != '\\' || (i + 1 < text.Length && kept.Contains(text[i + 1])))
             {
                 plain.Append(text[i]);
             }

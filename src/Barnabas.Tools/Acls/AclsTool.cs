@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Errors;
+using Barnabas.Network.Tls;
 using Barnabas.Operations.Access;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
@@ -36,7 +37,7 @@ internal sealed class AclsTool : Tool
 
     private Option<string[]> Principal { get; } = Flags.Texts("--principal", "User:name", "Lists only the ACLs that name this principal.");
 
-    private Option<bool> Force { get; } = Flags.Switch("--force", "Removes without asking.");
+    private Option<bool> Force { get; } = Flags.Switch("--force", "Removes without asking. Adds a principal although it looks like a misspelt subject.");
 
     internal override async Task<int> RunAsync(Invocation run)
     {
@@ -81,6 +82,13 @@ internal sealed class AclsTool : Tool
         if (wanted.Any(static one => one.Acls.Length == 0))
         {
             throw new UsageException("--add needs --allow-principal or --deny-principal.");
+        }
+
+        // A deny for such a principal would lock nobody out.
+        var users = wanted.SelectMany(static one => one.Acls, static (_, acl) => acl.Principal.Split(':', 2)[1]);
+        if (!run.Has(Force) && users.Select(DistinguishedName.ErrorOfTyped).FirstOrDefault(static error => error is not null) is { } misspelt)
+        {
+            throw new UsageException($"{misspelt} If a mapping rule or a login gives exactly that name, add {Force.Name}.");
         }
 
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);

@@ -288,7 +288,7 @@ internal sealed class Connection
 
     private Choice Choose(ParseResult parsed)
     {
-        var file = parsed.GetValue(CommandConfig) is { } path ? PropertiesText.Load(CommandConfig.Name, path) : [];
+        var file = parsed.GetValue(CommandConfig) is { } path ? ClientSettings.Load(CommandConfig.Name, path) : [];
         var store = new ProfileStore(Profile.Variables);
         string? name = ProfileOf(parsed, store, hasAddress: parsed.Has(BootstrapServer) || AsksControllers(parsed) || file.ContainsKey(ServersKey));
         var properties = name is null ? [] : store.Load(name);
@@ -299,7 +299,7 @@ internal sealed class Connection
         }
 
         // Whoever has forgotten the address would send this login, and the command, to the wrong cluster.
-        if (name is not null && !parsed.Has(Profile) && file.Keys.Any(static key => key.Split('.')[0] is "security" or "sasl" or "ssl"))
+        if (name is not null && !parsed.Has(Profile) && file.Keys.Any(ClientSettings.IsOfSecurity))
         {
             throw new UsageException(
                 $"{CommandConfig.Name} has security settings but names no cluster: add {BootstrapServer.Name}, or {Profile.Name} {name}.");

@@ -32,7 +32,7 @@ internal sealed class ProfileStore(Func<string, string?> variables)
     public static bool TakeReadOnly(Dictionary<string, string> properties) =>
         properties.Remove(ReadOnlyKey, out string? mark) && !mark.Trim().Equals("false", StringComparison.OrdinalIgnoreCase);
 
-    public Dictionary<string, string> Load(string name) => PropertiesText.Load($"Profile {name}", ExistingFile(name));
+    public Dictionary<string, string> Load(string name) => ClientSettings.Load($"Profile {name}", ExistingFile(name), isLiteral: true);
 
     /// <summary>Returns the path of the new file.</summary>
     public string Add(string name, Dictionary<string, string> properties)

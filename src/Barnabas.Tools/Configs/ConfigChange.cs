@@ -21,7 +21,7 @@ internal sealed partial record ConfigChange(IReadOnlyDictionary<string, string> 
             throw new UsageException("At least one of --add-config, --add-config-file and --delete-config is needed with --alter.");
         }
 
-        Dictionary<string, string> added = run.Get(flags.AddFile) is { } file ? PropertiesText.Load(flags.AddFile.Name, file) : new(StringComparer.Ordinal);
+        Dictionary<string, string> added = run.Get(flags.AddFile) is { } file ? PropertiesText.Load(flags.AddFile.Name, file, static _ => true) : [];
         foreach (string text in run.All(flags.Add))
         {
             foreach (var (key, value) in Parse(text))
@@ -49,27 +49,29 @@ internal sealed partial record ConfigChange(IReadOnlyDictionary<string, string> 
         }
     }
 
-    /// <summary>Parses <c>k1=v1,k2=[v1,v2]</c>. Inside brackets, commas and equals signs belong to the value; the brackets do not.</summary>
-    private static IEnumerable<(string Key, string Value)> Parse(string text)
+    /// <summary>Parses <c>k1=v1,k2=[v1,v2]</c>. Everything inside the outer brackets belongs to the value, also further brackets.</summary>
+    internal static IEnumerable<(string Key, string Value)> Parse(string text)
     {
-        foreach (var (index, pair) in Comma().Split(text).Index())
+        var pairs = Pair().Matches(text);
+        if (pairs.Count == 0 || pairs.Sum(static pair => pair.Length) < text.Length)
         {
-            string[] sides = EqualsSign().Split(pair);
-            if (sides.Length != 2)
-            {
-                // The text is not repeated, because it may hold a password.
-                throw new UsageException($"Part {index + 1} of --add-config is not key=value; put a value with a comma or an equals sign in brackets: k1=v1,k2=[v1,v2].");
-            }
-
-            yield return (sides[0].Trim(), JavaText.Trim(sides[1].Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal)));
+            // The text is not repeated, because it may hold a password.
+            throw new UsageException($"Part {pairs.Count + 1} of --add-config is not key=value; put a value with a comma or an equals sign in brackets: k1=v1,k2=[v1,v2].");
         }
+
+        return pairs.Select(static pair => (pair.Groups["key"].Value.Trim(), JavaText.Trim(pair.Groups["value"].Value)));
     }
 
-    [GeneratedRegex(@",(?=[^\]]*(?:\[|$))")]
-    private static partial Regex Comma();
-
-    [GeneratedRegex(@"=(?=[^\]]*(?:\[|$))")]
-    private static partial Regex EqualsSign();
+    /// <summary>A value ends at its matching bracket. If its brackets do not match, as in a password, it ends at the one before the next key.</summary>
+    [GeneratedRegex(
+        """
+        \G (?<key>[^=,]*) =
+        (?: \s* \[ (?: (?<value> (?>[^\[\]] | (?<open>\[) | (?<-open>\]))* ) (?(open)(?!)) | (?<value>.*?) ) \] \s* (?= ,\s*[\w.$-]+\s*= | ,?\z )
+          | (?!\s*\[) (?<value>[^=,]*) )
+        (?: , | \z )
+        """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline)]
+    private static partial Regex Pair();
 
     [GeneratedRegex("^[$a-zA-Z0-9._-]*$")]
     private static partial Regex Key();

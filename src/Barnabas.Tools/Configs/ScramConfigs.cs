@@ -47,6 +47,6 @@ internal static partial class ScramConfigs
             : throw new UsageException($"Iterations {iterations} is less than the minimum {MinIterations} required for {mechanism}.");
     }
 
-    [GeneratedRegex(@"^(?:iterations=(?<iterations>-?[0-9]{0,9}),)?password=(?<password>.*)$", RegexOptions.Singleline)]
+    [GeneratedRegex(@"^(?:iterations=(?<iterations>-?[0-9]{0,9}),)?password=(?<password>.*?)(?:, ?iterations=(?<iterations>-?[0-9]{1,9}))?\z", RegexOptions.Singleline)]
     private static partial Regex Credential();
 }

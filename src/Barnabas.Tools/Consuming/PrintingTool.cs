@@ -99,7 +99,7 @@ internal abstract class PrintingTool : Tool
     {
         var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
         string? fromFile = properties.GetValueOrDefault("group.id");
-        var given = KeyValuePairs.Parse(CommandProperties.Name, [.. run.All(OldConsumerProperties), .. run.All(CommandProperties)]);
+        var given = ClientSettings.Parse(CommandProperties.Name, [.. run.All(OldConsumerProperties), .. run.All(CommandProperties)]);
         string[] groups = [.. new[] { run.Get(Group), fromFile, given.GetValueOrDefault("group.id") }.OfType<string>().Distinct()];
         if (groups.Length > 1)
         {
@@ -141,7 +141,7 @@ internal abstract class PrintingTool : Tool
             properties[name] = text;
         }
 
-        return properties;
+        return ClientSettings.OfFormat(properties);
     }
 
     private IRecordFormatter FormatterOf(Invocation run, Dictionary<string, string> properties)

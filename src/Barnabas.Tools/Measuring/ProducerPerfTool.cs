@@ -110,7 +110,7 @@ internal sealed class ProducerPerfTool : Tool
     private Dictionary<string, string> Properties(Invocation run)
     {
         var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
-        foreach (var (key, value) in KeyValuePairs.Parse(CommandProperties.Name, [.. run.All(OldProperties), .. run.All(CommandProperties)]))
+        foreach (var (key, value) in ClientSettings.Parse(CommandProperties.Name, [.. run.All(OldProperties), .. run.All(CommandProperties)]))
         {
             properties[key] = value;
         }

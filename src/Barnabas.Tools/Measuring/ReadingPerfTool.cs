@@ -61,7 +61,7 @@ internal abstract class ReadingPerfTool : Tool
     private protected Dictionary<string, string> ClientProperties(Invocation run, string clientId)
     {
         var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
-        foreach (var (key, value) in KeyValuePairs.Parse(CommandProperties.Name, run.All(CommandProperties)))
+        foreach (var (key, value) in ClientSettings.Parse(CommandProperties.Name, run.All(CommandProperties)))
         {
             properties[key] = value;
         }

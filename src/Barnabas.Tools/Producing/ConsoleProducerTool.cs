@@ -159,13 +159,13 @@ internal sealed class ConsoleProducerTool : Tool
             properties[key] = value;
         }
 
-        return properties;
+        return ClientSettings.OfFormat(properties);
     }
 
     private Dictionary<string, string> ProducerProperties(Invocation run)
     {
         var properties = Connection.PropertiesOf(run.Parsed, OldConfig);
-        foreach (var (key, value) in KeyValuePairs.Parse(CommandProperties.Name, [.. run.All(OldProducerProperties), .. run.All(CommandProperties)]))
+        foreach (var (key, value) in ClientSettings.Parse(CommandProperties.Name, [.. run.All(OldProducerProperties), .. run.All(CommandProperties)]))
         {
             properties[key] = value;
         }

@@ -47,7 +47,7 @@ internal sealed class AddProfileVerb : Tool
     /// <summary>A profile is used from every directory, so the paths of its certificates become absolute.</summary>
     private Dictionary<string, string> Load(string file)
     {
-        var properties = PropertiesText.Load(Connection.CommandConfig.Name, file);
+        var properties = ClientSettings.Load(Connection.CommandConfig.Name, file);
         foreach (var (key, path) in properties.Where(static pair => pair.Key.EndsWith(".location", StringComparison.Ordinal)).ToArray())
         {
             if (Array.Find([path.Trim(), Path.Combine(Path.GetDirectoryName(file) ?? "", path.Trim())], File.Exists) is { } found)

@@ -50,7 +50,7 @@ internal sealed class SchemasTool : Tool
 
     internal async Task<int> RunAsync(Invocation run, Func<RegistryClient, Task<int>> command)
     {
-        var own = run.Get(CommandConfig) is { } file ? PropertiesText.Load(CommandConfig.Name, file) : [];
+        var own = run.Get(CommandConfig) is { } file ? ClientSettings.Load(CommandConfig.Name, file) : [];
         Override(own, run);
         bool namesUrl = own.ContainsKey(ToolRegistry.UrlKey);
 
@@ -81,7 +81,7 @@ internal sealed class SchemasTool : Tool
 
     private void Override(Dictionary<string, string> properties, Invocation run)
     {
-        foreach (var (key, value) in KeyValuePairs.Parse(CommandProperties.Name, run.All(CommandProperties)))
+        foreach (var (key, value) in ClientSettings.Parse(CommandProperties.Name, run.All(CommandProperties)))
         {
             properties[key] = value;
         }

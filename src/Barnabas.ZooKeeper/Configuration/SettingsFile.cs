@@ -11,7 +11,8 @@ internal static class SettingsFile
     {
         try
         {
-            return JavaProperties.Parse(File.ReadAllBytes(path));
+            return TypedSettings.Parse(
+                File.ReadAllBytes(path), static key => PropertyLine.IsPath(key) || key.EndsWith(".password", StringComparison.Ordinal));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or ArgumentException)
         {

@@ -52,6 +52,11 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
         string directory = keys["dataDir"]
             ?? (namesDirectory ? null : DefaultDirectory(directories))
             ?? throw new SettingException("dataDir is not set: name the directory for ZooKeeper's data.");
+        if ((TypedSettings.ErrorOfDirectory("dataDir", directory) ?? TypedSettings.ErrorOfDirectory("dataLogDir", keys["dataLogDir"] ?? "")) is { } error)
+        {
+            throw new SettingException(error);
+        }
+
         int tick = keys.Number("tickTime", 1, 200_000) ?? 3000;
         EnsembleOptions ensemble = EnsembleKeys.Read(keys, directory, tick);
 
@@ -73,6 +78,14 @@ internal sealed record ZooKeeperConfiguration(ZooKeeperServerOptions Options, IR
         if (Array.Find(ignored, key => Throttles.Contains(key) && keys[key] is not ("0" or "-1")) is { } throttle)
         {
             throw new SettingException($"{throttle} limits new connections, which Barnabas does not do: remove the key, and use maxClientCnxns and maxCnxns.");
+        }
+
+        foreach (string key in ignored)
+        {
+            if (Array.Find(known, name => UnknownKeys.Plain(name) == UnknownKeys.Plain(key) && keys[name] != keys[key]) is { } meant)
+            {
+                throw new SettingException(UnknownKeys.Misspelt(key, meant));
+            }
         }
 
         string[] shown = Array.FindAll(ignored, key => UnknownKeys.MayShow(key, keys[key]!, known));

@@ -164,6 +164,7 @@ public sealed class AuthorizerTests
     [Theory]
     [InlineData("super.users", "User:a, User:b", "semicolons")]
     [InlineData("super.users", "admin", "its type")]
+    [InlineData("super.users", "User:CN=a, O=b", "Write User:CN=a,O=b")]
     [InlineData("early.start.listeners", "OTHER", "not in listeners")]
     [InlineData("principal.builder.class", "org.example.Names", "Remove the key")]
     [InlineData("listener.name.plaintext.principal.builder.class", "org.example.Names", "Remove the key")]

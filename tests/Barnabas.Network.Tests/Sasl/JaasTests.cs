@@ -38,6 +38,7 @@ public sealed class JaasTests
     [Theory]
     [InlineData("A {\n M required a=b\n};", "jaas.conf, at line 3, column 1, the entry does not end with a semicolon")]
     [InlineData("A { M required;", "section A does not end")]
+    [InlineData("A { M required keyTab=\"C:\\keys\"; };", "a backslash would vanish")]
     [InlineData("A { }; A { };", "a second section A")]
     [InlineData("A { M required a=\"${nowhere}\"; };", "add it to KAFKA_OPTS")]
     public void A_mistake_in_a_file_is_named(string text, string expected) =>

@@ -12,7 +12,7 @@ public sealed class ConfigProvidersTests : IDisposable
     public ConfigProvidersTests()
     {
         File.WriteAllText(Path.Combine(_directory, "secrets"), "user = alice\npassword=hunter$1${env:B}\n");
-        File.WriteAllText(Path.Combine(_directory, "token"), "abc");
+        File.WriteAllText(Path.Combine(_directory, "token"), "abc\r\n");
         Environment.SetEnvironmentVariable("PROVIDED_ONE", "1");
         _providers = new(new Dictionary<string, string>
         {
@@ -32,7 +32,7 @@ public sealed class ConfigProvidersTests : IDisposable
     [InlineData("u=${file:HERE/secrets:user} p=${file:HERE/secrets:password};", "u=alice p=hunter$1${env:B};")]
     [InlineData("${dir:HERE:token}", "abc")]
     [InlineData("${env:PROVIDED_ONE}${env::PROVIDED_ONE}", "11")]
-    [InlineData("${other:a} ${plain} ${", "${other:a} ${plain} ${")]
+    [InlineData("${1} ${a b} ${", "${1} ${a b} ${")]
     public void References_are_replaced_once(string value, string expected) => Assert.Equal(expected, Resolve(value));
 
     [Theory]
@@ -49,6 +49,26 @@ public sealed class ConfigProvidersTests : IDisposable
         Assert.StartsWith("some.key refers to ${", message);
         Assert.Contains(reason, message);
         Assert.DoesNotContain("hunter", message);
+    }
+
+    [Theory]
+    [InlineData("${other:hunter2}")]
+    [InlineData("${hunter2}")]
+    [InlineData("${HUNTER:-hunter2}")]
+    public void Reference_without_a_provider_is_refused(string value)
+    {
+        string message = Assert.Throws<SettingException>(() => Resolve(value)).Message;
+        Assert.Contains("config.providers", message);
+        Assert.DoesNotContain("hunter", message);
+    }
+
+    [Theory]
+    [InlineData("a\"b\\c\n")]
+    [InlineData("a\\\"b\\\\c")]
+    public void Secret_in_JAAS_text_is_escaped_once(string secret)
+    {
+        File.WriteAllText(Path.Combine(_directory, "login"), secret);
+        Assert.Equal("password=\"a\\\"b\\\\c\"", _providers.Resolve("sasl.jaas.config", $"password=\"${{dir:{_directory}:login}}\""));
     }
 
     private string Resolve(string value) => _providers.Resolve("some.key", value.Replace("HERE", _directory));

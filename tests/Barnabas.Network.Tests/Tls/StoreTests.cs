@@ -1,6 +1,7 @@
 using System.Text;
 using Barnabas.Network.Security;
 using Barnabas.Network.Tls;
+using Barnabas.Network.Tls.Stores;
 using Barnabas.Testing.Security;
 
 namespace Barnabas.Network.Tests.Tls;
@@ -30,6 +31,8 @@ public sealed class StoreTests : IDisposable
     [InlineData("trust.jks", "")]
     [InlineData("trust.p12", "store-secret")]
     [InlineData("trust.der", "")]
+    [InlineData("trust.p7b", "")]
+    [InlineData("trust-windows.p7b", "")]
     public void Trust_store_is_read(string file, string password)
     {
         TlsTrust trust = TlsTrust.Load(TlsBench.Settings(new() { [TlsSettings.TrustStore] = PathOf(file), [TlsSettings.TrustStorePassword] = password }));
@@ -51,6 +54,7 @@ public sealed class StoreTests : IDisposable
     [InlineData("trust.jks", "store-secret", "", "has no private key")]
     [InlineData("make.sh", "", "", "neither PEM, PKCS12 nor JKS")]
     [InlineData("missing", "", "", "there is no such file")]
+    [InlineData("$HOME", "", "", "variables are replaced only")]
     public void Mistake_names_key_and_file_but_no_secret(string file, string password, string keyPassword, string reason)
     {
         string message = Assert.Throws<SettingException>(() => Load(PathOf(file), password, keyPassword)).Message;
@@ -82,6 +86,17 @@ public sealed class StoreTests : IDisposable
     {
         File.WriteAllText(_scratch, File.ReadAllText(PathOf("pkcs1.pem")).ReplaceLineEndings(lineBreak), Encoding.GetEncoding(encoding));
         Assert.True(Load(_scratch).Certificate.HasPrivateKey);
+    }
+
+    [Theory]
+    [InlineData("pkcs1.pem")]
+    [InlineData("encrypted.pem")]
+    public void Key_in_DER_is_read(string file)
+    {
+        File.WriteAllBytes(_scratch, PemText.Blocks(File.ReadAllText(PathOf(file)), "PRIVATE KEY")[0].Bytes);
+        var settings = TlsBench.Settings(
+            new() { [TlsSettings.KeyFile] = _scratch, [TlsSettings.ChainFile] = PathOf(file), [TlsSettings.KeyPassword] = "key-secret" });
+        Assert.True(TlsIdentity.Load(settings)!.Certificate.HasPrivateKey);
     }
 
     [Fact]

@@ -22,6 +22,14 @@ public sealed class UselessRuleTests
     }
 
     [Fact]
+    public async Task A_subject_as_keytool_prints_it_is_refused_with_its_spelling()
+    {
+        string[] words = ["--bootstrap-server", "localhost:1", "--add", "--deny-principal", "User:CN=alice, O=Shop", "--topic", "*"];
+
+        Assert.Contains("Write User:CN=alice,O=Shop.", (await OurTool.RunAsync("acls", words)).Error);
+    }
+
+    [Fact]
     public async Task An_odd_allow_rule_blocks_no_upgrade()
     {
         const string Release = """

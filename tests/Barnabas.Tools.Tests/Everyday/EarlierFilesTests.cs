@@ -98,7 +98,7 @@ public sealed class EarlierFilesTests : Workstation
         Assert.Equal(["admin", "staging"], await LinesAsync("completion --names profile"));
         Assert.Contains("staging is read-only", await ErrorAsync("topics delete orders --yes"));
         var admin = new ProfileStore(Variables.GetValueOrDefault).Load("admin");
-        Assert.Equal(PropertiesText.Load("file", Path.Combine(Home, "prod", "admin.properties")), admin);
+        Assert.Equal(ClientSettings.Load("file", Path.Combine(Home, "prod", "admin.properties")), admin);
         Assert.Equal("SCRAM-SHA-512", AdminOptions.FromProperties(admin).Sasl?.Mechanism);
     }
 

@@ -70,6 +70,7 @@ public sealed class ProfileTests : Workstation
     [Theory]
     [InlineData("topics delete orders --yes --command-config ~/other", "security.protocol=PLAINTEXT", "names no cluster")]
     [InlineData("console-producer --topic orders --profile prod --producer.config ~/other", "bootstrap.servers=", "both name")]
+    [InlineData("topics delete orders --yes --profile prod --command-config ~/other", "metadata.broker.list=localhost:1", "both name")]
     [InlineData("console-producer --topic orders --profile prod --producer.config ~/other", "linger.ms=1", "acks")]
     public async Task Further_settings_neither_confuse_clusters_nor_replace_the_profile(string command, string other, string error)
     {
@@ -90,7 +91,7 @@ public sealed class ProfileTests : Workstation
 
         var parsed = new Command("console") { connection.Registry }.Parse(["--schema-registry", url]);
 
-        Assert.Equal(hasLogin, connection.PropertiesOf(parsed).ContainsKey("basic.auth.user.info"));
+        Assert.Equal(hasLogin, connection.PropertiesOf(parsed).ContainsKey("schema.registry.basic.auth.user.info"));
 
         connection = connection.WithCommandConfig(connection.CommandConfig);
         parsed = new Command("console-consumer") { connection.Profile }.Parse(["--profile", "prod"]);

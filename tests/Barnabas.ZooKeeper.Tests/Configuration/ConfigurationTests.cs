@@ -71,6 +71,9 @@ public sealed class ConfigurationTests : Lab
 
     [Theory]
     [InlineData("dataDir=", "dataDir is not set")]
+    [InlineData("dataDir=~/zookeeper", "home directory")]
+    [InlineData(@"dataDir=C:\tmp", "backslash")]
+    [InlineData("SecureClientPort=2182", "write secureClientPort")]
     [InlineData("clientPort=0", "clientPort is not set")]
     [InlineData("tickTime=2s", "tickTime is '2s'")]
     [InlineData("server.1=a", "write server.N=")]

@@ -150,7 +150,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         var changed = isPerBroker
             ? current.WithDynamic(dynamic.Of(ConfigResource.ClusterDefault), values)
             : current.WithDynamic(values, dynamic.Of(ConfigResource.Broker(identity.NodeId)));
-        return changed.Errors.Except(current.Errors).FirstOrDefault()
+        return changed.Objections.Except(current.Objections).FirstOrDefault()
             ?? DynamicBrokerRules.FaultOfThreads(current, changed)
             ?? ProtectiveSettings.ErrorOfListeners(current, changed)
             ?? (isPerBroker ? ErrorOf(changed) : null);

@@ -41,6 +41,9 @@ public sealed class BrokerConfiguration
     /// </summary>
     public IReadOnlyList<string> Errors { get; }
 
+    /// <summary>Why dynamic values must not be set. Those that are already stored only cause a warning.</summary>
+    internal IEnumerable<string> Objections => Errors.Concat(_layers.UndeclaredReferences);
+
     /// <summary>The configuration of every topic without overrides.</summary>
     internal TopicConfiguration TopicDefaults { get; }
 
@@ -310,7 +313,11 @@ public sealed class BrokerConfiguration
         }
 
         string[] errors =
-            [.. unresolved.Where(error => ProvidedValues.IsNeeded(error.Key, configuration)).Select(static error => error.Value), .. configuration.Errors];
+        [
+            .. MisspeltKeys.Errors(configuration, properties),
+            .. unresolved.Where(error => ProvidedValues.IsNeeded(error.Key, configuration)).Select(static error => error.Value),
+            .. configuration.Errors,
+        ];
         return errors.Length == 0 ? configuration : throw new ConfigurationException(string.Join(Environment.NewLine, errors));
     }
 

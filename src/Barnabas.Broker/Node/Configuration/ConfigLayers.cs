@@ -20,13 +20,14 @@ internal sealed class ConfigLayers
 
     private readonly Dictionary<string, object?> _values = new(StringComparer.Ordinal);
     private readonly HashSet<string> _unreadable = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _undeclared = [];
 
     public ConfigLayers(IReadOnlyDictionary<string, string> file, IReadOnlyDictionary<string, string> clusterWide, IReadOnlyDictionary<string, string> perBroker)
     {
         File = file;
         List<string> errors = [];
-        ClusterWide = ProvidedValues.OfDynamic(clusterWide, file, errors);
-        PerBroker = ProvidedValues.OfDynamic(perBroker, file, errors);
+        ClusterWide = ProvidedValues.OfDynamic(clusterWide, file, errors, _undeclared);
+        PerBroker = ProvidedValues.OfDynamic(perBroker, file, errors, _undeclared);
         foreach (ConfigDefinition definition in ConfigTable.Broker.Definitions)
         {
             _values.Add(definition.Name, Parse(definition, errors));
@@ -41,6 +42,9 @@ internal sealed class ConfigLayers
 
     /// <summary>Errors in single values. If a dynamic value is invalid, the value of the next layer is used.</summary>
     public IReadOnlyList<string> Errors { get; }
+
+    /// <summary>Messages about dynamic secrets that have a reference without a provider.</summary>
+    public IEnumerable<string> UndeclaredReferences => _undeclared.Values;
 
     /// <summary>
     /// Keys with an invalid value in the file. Their default is used instead, so a rule that complains about them would complain about a value that nobody set.

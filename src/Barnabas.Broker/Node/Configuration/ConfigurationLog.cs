@@ -30,7 +30,7 @@ internal static partial class ConfigurationLog
         HashSet<string> told = new(StringComparer.Ordinal);
         return changed =>
         {
-            foreach (string error in changed.Errors.Where(told.Add))
+            foreach (string error in changed.Objections.Where(told.Add))
             {
                 DynamicValueInvalid(logger, error);
             }

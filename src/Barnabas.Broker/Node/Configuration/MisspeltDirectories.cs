@@ -1,4 +1,6 @@
 using System.Text;
+using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Network.Security;
 using Barnabas.Storage.Directories;
 
 namespace Barnabas.Broker.Configuration;
@@ -9,11 +11,17 @@ namespace Barnabas.Broker.Configuration;
 /// </summary>
 internal static class MisspeltDirectories
 {
-    /// <exception cref="ConfigurationException">A log directory exists only under its misspelt name.</exception>
+    /// <exception cref="ConfigurationException">A log directory exists only under its misspelt name, or would be created under one.</exception>
     public static void Refuse(BrokerConfiguration configuration)
     {
         foreach (string directory in configuration.LogDirs.Append(configuration.MetadataLogDir))
         {
+            string key = configuration.LogDirs.Contains(directory) ? LogsConfigs.LogDirs.Name : QuorumConfigs.MetadataLogDir.Name;
+            if (TypedSettings.ErrorOfDirectory(key, directory) is { } error)
+            {
+                throw new ConfigurationException(error);
+            }
+
             string misspelt = Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(directory));
             if (misspelt != directory && Directory.Exists(misspelt) && !File.Exists(Path.Combine(directory, MetaProperties.FileName)))
             {

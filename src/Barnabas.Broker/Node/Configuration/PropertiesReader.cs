@@ -12,12 +12,12 @@ internal static class PropertiesReader
     /// <summary>In a value, stands for the directory of the file, so that a node's folder can move.</summary>
     internal const string OwnDirectory = "${barnabas.config.dir}";
 
-    /// <exception cref="ConfigurationException">The file cannot be read, or contains a malformed escape.</exception>
+    /// <exception cref="ConfigurationException">The file cannot be read, or a line would not mean what was typed.</exception>
     public static Dictionary<string, string> ReadFile(string path)
     {
         try
         {
-            var properties = JavaProperties.Parse(File.ReadAllBytes(path));
+            var properties = TypedSettings.Parse(File.ReadAllBytes(path), IsUsed);
             InsertDirectory(properties, Path.GetDirectoryName(Path.GetFullPath(path))!);
             return properties;
         }
@@ -56,6 +56,10 @@ internal static class PropertiesReader
             properties[argument[..equals].Trim()] = JavaText.Trim(argument[(equals + 1)..]);
         }
     }
+
+    private static bool IsUsed(string key) => ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition)
+        ? definition.Status == ConfigStatus.ActedOn || definition.IsOfZooKeeperMode
+        : ConfigProviders.Owns(key) || (key.StartsWith("rsm.config.", StringComparison.Ordinal) && PropertyLine.IsPath(key));
 
     private static void InsertDirectory(Dictionary<string, string> properties, string directory)
     {

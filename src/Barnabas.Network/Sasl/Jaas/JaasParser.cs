@@ -21,7 +21,7 @@ internal static partial class JaasParser
     /// <exception cref="SettingException">The text is malformed.</exception>
     public static Dictionary<string, List<JaasEntry>> ParseFile(string text, string path, SystemProperties properties)
     {
-        JaasScanner scanner = new(text, $"the JAAS file {path}");
+        JaasScanner scanner = new(text, $"the JAAS file {path}", isFile: true);
         Dictionary<string, List<JaasEntry>> sections = new(StringComparer.Ordinal);
         while (!scanner.IsAtEnd)
         {

@@ -1,10 +1,12 @@
 using System.Text;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Network.Sasl.Jaas;
 
 /// <summary>Splits JAAS text into words, quoted strings and punctuation, by the rules of Java's <c>StreamTokenizer</c>. Used once.</summary>
-internal sealed class JaasScanner(string text, string source)
+/// <remarks>Only a file is checked for lost backslashes. Other text may be stored in the metadata, where it must not stop a node.</remarks>
+internal sealed class JaasScanner(string text, string source, bool isFile = false)
 {
     private int _position;
 
@@ -57,7 +59,7 @@ internal sealed class JaasScanner(string text, string source)
             {
                 _position += rest[2..].IndexOf("*/") is >= 0 and int length ? length + 4 : rest.Length;
             }
-            else if (rest[0] == '/' || (rest[0] == '#' && text.AsSpan(0, _position).TrimEnd(" \t") is [] or [.., '\n']))
+            else if (rest[0] == '/' || (rest[0] == '#' && text.AsSpan(0, _position).TrimEnd(" \t") is [] or [.., '\n' or '\r']))
             {
                 // In Java a single slash starts a comment too. Java refuses a line that begins with #, but its meaning is clear.
                 _position += rest.IndexOfAny('\r', '\n') is >= 0 and int length ? length : rest.Length;
@@ -110,6 +112,11 @@ internal sealed class JaasScanner(string text, string source)
 
     private char TakeEscaped()
     {
+        if (isFile && PropertyLine.IsLostInJaas(text[_position]))
+        {
+            throw Error(@"a backslash would vanish: write each backslash as \\");
+        }
+
         char first = text[_position++];
         if (first is < '0' or > '7')
         {

@@ -6,7 +6,7 @@ using Barnabas.Network.Security;
 namespace Barnabas.Network.Tls.Stores;
 
 /// <summary>
-/// A key store or trust store: JKS, PKCS12, PEM, or one certificate in DER. The content determines the format, because <c>ssl.keystore.type</c> is often left
+/// A key store or trust store: JKS, PKCS12, PKCS7, PEM or DER. The content determines the format, because <c>ssl.keystore.type</c> is often left
 /// at JKS for other files. Every method reports mistakes as a <see cref="SettingException"/>. Immutable.
 /// </summary>
 internal sealed class Store
@@ -51,6 +51,7 @@ internal sealed class Store
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
             string reason = Directory.Exists(path) ? "it is a directory" : e is FileNotFoundException or DirectoryNotFoundException ? "there is no such file" : e.Message.TrimEnd('.');
+            reason += TypedSettings.MistakeInPath(path) is { } mistake ? $"; {mistake}" : "";
             throw new SettingException($"{settings.Describe(key)} cannot be read ({reason}): correct the path or the file's permissions.");
         }
     }
@@ -66,7 +67,7 @@ internal sealed class Store
 
         if (_pem is not null)
         {
-            return [.. PemText.Blocks(_pem, "CERTIFICATE").Select(static block => X509CertificateLoader.LoadCertificate(block.Bytes))];
+            return [.. PemText.Blocks(_pem, "CERTIFICATE").Concat(PemText.Blocks(_pem, "PKCS7")).SelectMany(static block => Der.Certificates(block.Bytes))];
         }
 
         if (_bytes is not [0x30, ..])
@@ -74,10 +75,10 @@ internal sealed class Store
             throw new SettingException($"{Source} is neither PEM, PKCS12 nor JKS: name another file, or convert it with keytool -importkeystore -deststoretype PKCS12.");
         }
 
-        return IsPkcs12 ? Pkcs12WithKeys(passwordKey) : [X509CertificateLoader.LoadCertificate(_bytes)];
+        return IsPkcs12 ? Pkcs12WithKeys(passwordKey) : Der.Certificates(_bytes);
     });
 
-    /// <summary>Returns the private keys of a JKS or PEM store. The caller disposes them.</summary>
+    /// <summary>Returns the private keys of a JKS, PEM or DER store. The caller disposes them.</summary>
     public List<AsymmetricAlgorithm> Keys() => Parse<List<AsymmetricAlgorithm>>(() =>
     {
         string? password = _settings[TlsSettings.KeyPassword] ?? _settings[TlsSettings.KeyStorePassword];
@@ -88,6 +89,11 @@ internal sealed class Store
                 .. JavaKeyStore.Entries(_bytes).Select(static entry => entry.Key).OfType<byte[]>()
                     .Select(key => Import("PRIVATE KEY", JavaKeyStore.Unprotect(key, password ?? "") ?? throw WrongPassword(TlsSettings.KeyPassword), null)),
             ];
+        }
+
+        if (_pem is null && Der.LabelOfKey(_bytes) is { } label)
+        {
+            return [Import(label, _bytes, password)];
         }
 
         return _pem?.Contains("Proc-Type:", StringComparison.Ordinal) == true

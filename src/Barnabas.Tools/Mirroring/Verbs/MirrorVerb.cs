@@ -128,7 +128,7 @@ internal abstract class MirrorVerb : Tool
 
         run.RequireOneOf(Source, SourceProfile);
         string name = run.Get(Source) ?? run.Get(SourceProfile)!;
-        var properties = run.Has(Source) ? PropertiesText.Load(Source.Name, name) : new ProfileStore(run.Context.Variables).Load(name);
+        var properties = run.Has(Source) ? ClientSettings.Load(Source.Name, name) : new ProfileStore(run.Context.Variables).Load(name);
         _ = ProfileStore.TakeReadOnly(properties);
         if (!properties.ContainsKey(Connection.ServersKey))
         {

@@ -38,3 +38,7 @@ done
 { openssl pkcs8 -topk8 -in issued.pem -passout pass:key-secret; openssl x509 -in issued.pem; } >ed25519.pem
 { openssl pkcs8 -topk8 -scrypt -in pkcs1.pem -passout pass:key-secret; openssl x509 -in pkcs1.pem; } >scrypt.pem
 rm issued.pem
+
+# A chain in PKCS #7, and the label that Windows gives it in Base64.
+openssl crl2pkcs7 -nocrl -certfile pkcs1.pem -outform der -out trust.p7b
+openssl pkcs7 -inform der -in trust.p7b | sed s/PKCS7/CERTIFICATE/ >trust-windows.p7b

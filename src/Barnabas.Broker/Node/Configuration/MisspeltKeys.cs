@@ -1,0 +1,69 @@
+using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Network.Sasl;
+using Barnabas.Network.Security;
+using Barnabas.Network.Serving;
+
+namespace Barnabas.Broker.Configuration;
+
+/// <summary>
+/// Finds the keys of a node's file that were evidently meant for a setting, but have no effect. They are refused and not applied,
+/// because the node may have run without them, for example in another data directory. Stateless.
+/// </summary>
+internal static class MisspeltKeys
+{
+    private static readonly Lazy<ILookup<string, string>> Declared =
+        new(static () => ConfigTable.Broker.Definitions.Select(static definition => definition.Name).ToLookup(UnknownKeys.Plain));
+
+    public static IEnumerable<string> Errors(BrokerConfiguration node, IReadOnlyDictionary<string, string> file)
+    {
+        foreach ((string key, string value) in file.Where(static pair => !ConfigTable.Broker.TryFind(pair.Key, out _)))
+        {
+            string[] meant = [.. Meant(UnknownKeys.Plain(key), node)];
+            if (meant.Length > 0 && !meant.Any(name => file.GetValueOrDefault(name)?.Trim() == value.Trim()))
+            {
+                yield return UnknownKeys.Misspelt(key, meant[0]);
+            }
+            else if (meant.Length == 0 && ErrorOfListener(key, node) is { } error)
+            {
+                yield return error;
+            }
+        }
+    }
+
+    /// <summary>The keys with this plain spelling, also under the prefixes of listeners and mechanisms.</summary>
+    private static IEnumerable<string> Meant(string plain, BrokerConfiguration node) =>
+        from prefix in node.ListenerSecurityProtocolMap.Keys.SelectMany(PrefixesOf).Prepend("")
+        let start = UnknownKeys.Plain(prefix)
+        where plain.StartsWith(start, StringComparison.Ordinal)
+        from name in Declared.Value[plain[start.Length..]]
+        select prefix + name;
+
+    private static IEnumerable<string> PrefixesOf(string listener) => SaslMechanisms.All
+        .Select(static mechanism => $"{mechanism.ToLowerInvariant()}.").Prepend("").Select(rest => ConfigTable.OfListener(listener, rest));
+
+    /// <summary>
+    /// Nodes that share a file have different listeners. So a listener that the file does not declare is a mistake only if one of this
+    /// node's listeners could use the key, and lacks it.
+    /// </summary>
+    private static string? ErrorOfListener(string key, BrokerConfiguration node)
+    {
+        if (key.Split('.', 4) is not ["listener", "name", var name, var rest]
+            || node.ListenerSecurityProtocolMap.ContainsKey(name.ToUpperInvariant())
+            || !ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition))
+        {
+            return null;
+        }
+
+        return node.Listeners.Where(listener => CouldUse(listener) && node.TextOf(ConfigTable.OfListener(listener.Name, rest)) is null)
+            .Select(listener => $"The key {key} has no effect, because there is no listener {name.ToUpperInvariant()}: write "
+                + $"{ConfigTable.OfListener(listener.Name, rest)}, or add another node's listener to {ListenersConfigs.ListenerSecurityProtocolMap}.")
+            .FirstOrDefault();
+
+        bool CouldUse(ListenerEndpoint listener) => definition.Name.Split('.')[0] switch
+        {
+            "ssl" => listener.SecurityProtocol.HasTls,
+            "sasl" => listener.SecurityProtocol.HasSasl,
+            _ => UnknownKeys.IsNear(name, listener.Name, typos: 2),
+        };
+    }
+}

@@ -1,0 +1,72 @@
+using Barnabas.Broker.Configuration;
+
+namespace Barnabas.Broker.Tests.Configuration;
+
+/// <summary>A line that was meant for a setting takes effect, or the node does not start.</summary>
+public sealed class MeantSettingsTests : IDisposable
+{
+    private const string Node = "node.id=1\nlisteners=CLIENT://:1\ninter.broker.listener.name=CLIENT\n"
+        + "listener.security.protocol.map=CLIENT:SASL_SSL,OTHER:SSL\n";
+
+    private readonly TemporaryDirectory _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("Authorizer.Class.Name=a", "write authorizer.class.name")]
+    [InlineData("LOG_DIRS=/data", "write log.dirs")]
+    [InlineData("\u200bsuper.users=User:a", "<U+200B>super.users")]
+    [InlineData("listener.name.CLIENT.ssl.client.auth=required", "write listener.name.client.ssl.client.auth")]
+    [InlineData("listener.name.client.PLAIN.sasl.jaas.config=a", "write listener.name.client.plain.sasl.jaas.config")]
+    [InlineData("listener.name.sasl_ssl.ssl.client.auth=required", "no listener SASL_SSL")]
+    [InlineData("listener.name.clients.max.connections=5", "no listener CLIENTS")]
+    [InlineData("ssl.key.password=${env:KEY}", "config.providers")]
+    [InlineData(@"ssl.principal.mapping.rules=RULE:^CN=\s*(.*)$/$1/", "line 5 (ssl.principal.mapping.rules) has a backslash")]
+    [InlineData("broker.rack=\"a\"", "line 5 (broker.rack) has quotes")]
+    [InlineData("super.users=User:a # the admin", "has a comment")]
+    [InlineData("log.dirs=~/data", "home directory")]
+    [InlineData("log.dirs=/data/a,\"/data/b\"", "quotes")]
+    [InlineData("log.dirs=/data/$USER", "variables")]
+    [InlineData("metadata.log.dir=%TEMP%/data", "metadata.log.dir names %TEMP%/data")]
+    public void A_line_that_would_be_misread_is_refused(string line, string words) =>
+        Assert.Contains(words, Assert.Throws<ConfigurationException>(() => Load(line)).Message);
+
+    [Theory]
+    [InlineData(@"plugin.pattern=""\d+ ${name}""")]
+    [InlineData(";log.dirs=/old\n//num.partitions=3")]
+    [InlineData("num.partitions=3\nNUM_PARTITIONS=3")]
+    [InlineData("listener.name.other.ssl.client.auth=required")]
+    [InlineData("listener.name.third.ssl.client.auth=none\nlistener.name.client.ssl.client.auth=required")]
+    [InlineData("ssl.principal.mapping.rules=RULE:^CN=(?<user>.*)$/${user}/")]
+    public void A_file_that_means_what_it_says_is_accepted(string lines) => Assert.Empty(Load(lines).Errors);
+
+    [Theory]
+    [InlineData(@"kafka\data", "kafkadata")]
+    [InlineData("${env-DATA}", "${env-DATA}")]
+    public void A_directory_that_exists_under_its_misread_name_opens(string typed, string name)
+    {
+        string root = _folder.Path.Replace('\\', '/');
+        Assert.Throws<ConfigurationException>(() => Load($"log.dirs={root}/{typed}"));
+
+        Directory.CreateDirectory($"{root}/{name}");
+        Assert.Equal([$"{root}/{name}"], Load($"log.dirs={root}/{typed}").LogDirs);
+    }
+
+    [Fact]
+    public void A_dynamic_reference_without_a_provider_cannot_be_set_but_stops_nothing()
+    {
+        Dictionary<string, string> none = [], stored = new() { ["listener.name.client.ssl.key.password"] = "${env:KEY}" };
+        BrokerConfiguration node = Load("").WithDynamic(none, stored);
+
+        Assert.Empty(node.Errors);
+        Assert.Equal("${env:KEY}", node.OfListener("CLIENT").Text("ssl.key.password"));
+        Assert.Contains("config.providers", Assert.Single(node.Objections));
+    }
+
+    private BrokerConfiguration Load(string lines)
+    {
+        string file = Path.Combine(_folder.Path, "server.properties");
+        File.WriteAllText(file, Node + lines);
+        return BrokerConfiguration.Load(file);
+    }
+}
