@@ -7,6 +7,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Protocol.Records;
 using Barnabas.Tools.Mirroring.Clusters;
 
@@ -78,15 +79,19 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
 
     public Task RequireSupportAsync() => CallAsync(static () => true);
 
-    public Task<CreatedTopic> CreateTopicAsync(NewTopic topic, bool onlyValidates) => CallAsync(() =>
+    public Task<CreatedTopic> CreateTopicAsync(NewTopic topic, bool onlyValidates) => CallAsync(() => Create(topic, onlyValidates));
+
+    public Task ReplaceTopicAsync(NewTopic topic, TopicCondition replaced) => CallAsync(() =>
     {
-        var created = new ModelTopic(World.NewId(), topic.Configs).GrowTo(topic.Partitions ?? topic.Assignments.Length);
-        created.Replicas = topic.Assignments is [var brokers, ..] ? brokers.Length : topic.ReplicationFactor ?? 1;
-        created.Settings.TryAdd("min.insync.replicas", "1");
-        var settings = created.Settings.Select(static pair => new ConfigEntry(pair.Key, pair.Value, ConfigSource.Unknown));
-        return (onlyValidates ? !cluster.Topics.ContainsKey(topic.Name) : cluster.Topics.TryAdd(topic.Name, created))
-            ? new CreatedTopic(created.Id, created.Logs.Count, (short)created.Replicas, [.. settings])
-            : throw new KafkaException(ErrorCode.TopicAlreadyExists);
+        ModelTopic old = TopicOf(topic.Name);
+        if (old.Id != replaced.TopicId || $"{old.Mirror}" != replaced.Mark)
+        {
+            throw new KafkaException(ErrorCode.PolicyViolation);
+        }
+
+        rules.OnDeleteTopic(topic.Name, old);
+        cluster.Delete(topic.Name);
+        return Create(topic, onlyValidates: false);
     });
 
     public Task AddPartitionsAsync(string topic, int total) => CallAsync(() => TopicOf(topic).GrowTo(total));
@@ -166,6 +171,17 @@ internal sealed class ModelClient(Rules rules, Command command, ModelCluster clu
     });
 
     public ValueTask DisposeAsync() => default;
+
+    private CreatedTopic Create(NewTopic topic, bool onlyValidates)
+    {
+        var created = new ModelTopic(World.NewId(), topic.Configs).GrowTo(topic.Partitions ?? topic.Assignments.Length);
+        created.Replicas = topic.Assignments is [var brokers, ..] ? brokers.Length : topic.ReplicationFactor ?? 1;
+        created.Settings.TryAdd("min.insync.replicas", "1");
+        var settings = created.Settings.Select(static pair => new ConfigEntry(pair.Key, pair.Value, ConfigSource.Unknown));
+        return (onlyValidates ? !cluster.Topics.ContainsKey(topic.Name) : cluster.Topics.TryAdd(topic.Name, created))
+            ? new CreatedTopic(created.Id, created.Logs.Count, (short)created.Replicas, [.. settings])
+            : throw new KafkaException(ErrorCode.TopicAlreadyExists);
+    }
 
     private bool Makes(Mistake mistake) => World.Mistake == mistake;
 

@@ -8,6 +8,7 @@ using Barnabas.Client.Consuming;
 using Barnabas.Client.Copying;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Mirroring.Clusters;
@@ -48,6 +49,19 @@ internal sealed class DestinationClient : SourceClient, IMirrorDestination
     {
         var created = await Admin.CreateTopicsAsync([topic], new AlterationOptions { ValidateOnly = onlyValidates }, Stop).ConfigureAwait(false);
         return Map(created[topic.Name], static one => one, $"create the topic {topic.Name}", "CREATE on it").Value;
+    }
+
+    public async Task ReplaceTopicAsync(NewTopic topic, TopicCondition replaced)
+    {
+        var created = await Admin.CreateTopicsAsync([topic], Timed with { Condition = replaced }, Stop).ConfigureAwait(false);
+        if (created[topic.Name].Error is { } error)
+        {
+            // A controller that ignores the condition takes the request for the creation of a topic that exists.
+            throw error.Code == ErrorCode.TopicAlreadyExists
+                ? new ToolException($"The active controller of {Name} cannot replace the topic {topic.Name}. "
+                    + "Run this version of Barnabas on the controllers, and repeat the command.")
+                : this.Error($"replace the topic {topic.Name}", "CREATE and DELETE on it", error);
+        }
     }
 
     public Task AddPartitionsAsync(string topic, int total) => RequireAsync(

@@ -3,6 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Copying;
 using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.OwnMessages;
 
 namespace Barnabas.Tools.Mirroring.Clusters;
 
@@ -13,6 +14,9 @@ internal interface IMirrorDestination : IMirrorSource
     Task RequireSupportAsync();
 
     Task<CreatedTopic> CreateTopicAsync(NewTopic topic, bool onlyValidates);
+
+    /// <summary>Deletes the topic that meets the condition, and creates its successor, in one step.</summary>
+    Task ReplaceTopicAsync(NewTopic topic, TopicCondition replaced);
 
     Task AddPartitionsAsync(string topic, int total);
 

@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using System.CommandLine;
 using Barnabas.Client;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Mirroring.Clusters;
 using Barnabas.Tools.Mirroring.Comparing;
@@ -61,11 +64,6 @@ internal sealed class RejoinVerb : MirrorVerb
         await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
         await session.Destination.RequireSupportAsync().ConfigureAwait(false);
         Survey survey = await Survey.TakeAsync(session, source, flags: null).ConfigureAwait(false);
-        if (directory is not null && await Recreation().CompleteAsync(deleted: []).ConfigureAwait(false))
-        {
-            survey = await Survey.TakeAsync(session, source, flags: null).ConfigureAwait(false);
-        }
-
         TopicPlan[] plans = [.. survey.Plans.Where(static plan => plan is { Source: not null, Copy: not null })];
         run.Results.Tell(Few(survey.Destination.Topics.Keys.Except(survey.Source.Topics.Keys).Select(static name => $"The source has no topic {name}, so it is left alone.")));
         if (plans.Length == 0)
@@ -112,15 +110,11 @@ internal sealed class RejoinVerb : MirrorVerb
 
         RequireConsent(session, plans, verdicts);
         await RequireUnchangedAsync(session, source, survey, plans, [.. verdicts.SelectMany(static topic => topic)]).ConfigureAwait(false);
-        await MirrorSession.ForEachAsync([.. kept[false].Where(plan => StaysOriginal(plan.Copy!))], Recreation().SaveAsync).ConfigureAwait(false);
-        await MirrorSession.ForEachAsync([.. kept[false]], plan => session.Destination.DeleteTopicAsync(plan.Copy!)).ConfigureAwait(false);
-        await Recreation().CompleteAsync([.. kept[false].Select(static plan => plan.Name)]).ConfigureAwait(false);
+        await MirrorSession.ForEachAsync([.. kept[false]], plan => EmptyAsync(session, survey, plan, fence)).ConfigureAwait(false);
         await ReleaseAsync(session, survey, [.. kept[true]], verdicts, beganMs).ConfigureAwait(false);
         run.Results.Tell("Done. 'barnabas mirror run' continues the topics that were kept, "
             + "and copies the emptied topics from the beginning.");
         return 0;
-
-        TopicRecreation Recreation() => new(session, survey, directory!, Environment.Sync, line => Warn(run, [line]));
     }
 
     /// <summary>Whether the topic has accepted producers, unlike a mirror topic that is only held.</summary>
@@ -145,6 +139,26 @@ internal sealed class RejoinVerb : MirrorVerb
 
     private bool KeepsHistory(TopicPlan plan, ILookup<string, Verdict> verdicts) =>
         StaysOriginal(plan.Copy!) && verdicts[plan.Name].All(static verdict => verdict.Agrees);
+
+    /// <summary>An original topic is replaced in one step, so that it keeps its replicas and settings. A run creates any other anew.</summary>
+    private async Task EmptyAsync(MirrorSession session, Survey survey, TopicPlan plan, MirrorSetting fence)
+    {
+        if (!StaysOriginal(plan.Copy!))
+        {
+            await session.Destination.DeleteTopicAsync(plan.Copy!).ConfigureAwait(false);
+            return;
+        }
+
+        var own = await session.Destination.SettingsAsync([plan.Name], onlyOwn: true).ConfigureAwait(false);
+        var mark = new MirrorSetting(survey.Source.Id, survey.Destination.Id, plan.Source!.Id).AsOriginalIf(true);
+        var empty = new NewTopic(plan.Name)
+        {
+            Assignments = [.. plan.Copy!.Replicas.Take(plan.Source.Leaders.Count).Select(static brokers => brokers.ToImmutableArray())],
+            Configs = own[plan.Name].Value.ToImmutableDictionary().SetItem(MirrorSetting.Key, $"{mark}"),
+        };
+        var fenced = new TopicCondition { TopicId = plan.Copy.Id, Mark = $"{fence.AsOriginalIf(true)}" };
+        await session.Destination.ReplaceTopicAsync(empty, fenced).ConfigureAwait(false);
+    }
 
     private void RequireConsent(MirrorSession session, TopicPlan[] plans, ILookup<string, Verdict> verdicts)
     {
