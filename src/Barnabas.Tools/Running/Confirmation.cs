@@ -12,15 +12,16 @@ internal sealed class Confirmation(Connection connection)
 
     /// <param name="run">The run.</param>
     /// <param name="loss">Continues "This", such as "deletes the topic orders".</param>
+    /// <param name="place">Where that happens, unless it is the connection's cluster.</param>
     /// <exception cref="ToolException">The user has not agreed.</exception>
-    public async Task RequireAsync(Invocation run, string loss)
+    public async Task RequireAsync(Invocation run, string loss, string? place = null)
     {
         if (run.Has(Yes))
         {
             return;
         }
 
-        string sentence = $"On {connection.NameOf(run.Parsed)}, this {loss}";
+        string sentence = $"On {place ?? connection.NameOf(run.Parsed)}, this {loss}";
         if (!run.Context.IsInputTerminal)
         {
             throw new ToolException($"{sentence}: add {Yes.Name} to go on.");

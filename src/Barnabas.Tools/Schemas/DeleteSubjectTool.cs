@@ -17,18 +17,27 @@ internal sealed class DeleteSubjectTool(SchemasTool parent) : SchemasSubtool(par
     internal override string[] Examples =>
         ["--url http://localhost:9080 --subject orders-value --schema-version 2", "--url http://localhost:9080 --subject orders-value --permanent"];
 
-    internal override IEnumerable<Option> Options => [Subject, Number, Permanent];
+    internal override IEnumerable<Option> Options => [Subject, Number, Permanent, Confirmation.Yes];
 
     private Option<string?> Number { get; } = Flags.Text("--schema-version", "n", "Only this version, or latest (default: all).");
 
     private Option<bool> Permanent { get; } =
-        Flags.Switch("--permanent", "Removes what was soft-deleted before. Records that were written with it can never be read again.");
+        Flags.Switch("--permanent", "Removes what was soft-deleted before. Records that were written with it can no longer be read.");
+
+    private Confirmation Confirmation { get; } = new(parent.Connection);
 
     protected override async Task<int> RunAsync(Invocation run, RegistryClient registry)
     {
         string subject = RequireSubject(run);
         string path = run.Has(Number) ? RegistryClient.VersionPath(subject, VersionOf(run, Number)) : $"/subjects/{RegistryClient.Escape(subject)}";
         bool isPermanent = run.Has(Permanent);
+        if (isPermanent)
+        {
+            string what = run.Get(Number) is { } number ? $"version {number} of {subject}" : $"the subject {subject}";
+            await Confirmation.RequireAsync(run, $"deletes {what} permanently, so that records with its schemas can no longer be read", Place)
+                .ConfigureAwait(false);
+        }
+
         int[] versions = await registry.SendAsync("DELETE", isPermanent ? path + "?permanent=true" : path, null, Read, run.Cancellation).ConfigureAwait(false);
         string done = isPermanent ? "Permanently deleted" : "Soft-deleted";
         run.Results.Show(

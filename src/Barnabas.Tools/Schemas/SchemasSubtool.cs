@@ -13,6 +13,9 @@ internal abstract class SchemasSubtool(SchemasTool parent) : Tool
 
     protected Option<string?> Subject { get; } = Flags.Text("--subject", "subject", "The subject, such as orders-value.");
 
+    /// <inheritdoc cref="SchemasTool.Place"/>
+    protected string? Place => parent.Place;
+
     private Argument<string?> PlainSubject { get; } = new("subject")
     {
         Description = "The same as --subject.",

@@ -27,7 +27,10 @@ internal sealed class SchemasTool : Tool
         new DeleteSubjectTool(this), SubjectSettingTool.Level(this), SubjectSettingTool.Mode(this),
     ];
 
-    private Connection Connection => field ??= new Connection
+    /// <summary>The registry as messages name it, once a command runs.</summary>
+    internal string? Place { get; private set; }
+
+    internal Connection Connection => field ??= new Connection
     {
         HasDefaults = true,
         ReportsResult = true,
@@ -69,8 +72,8 @@ internal sealed class SchemasTool : Tool
             : await DiscoverAsync(run).ConfigureAwait(false);
         if (IsChange(run.Parsed))
         {
-            string place = namesUrl ? $"at {registry.Address}" : $"of {Connection.NameOf(run.Parsed)}";
-            run.Context.Error.WriteLine($"Using the schema registry {place}.");
+            Place = "the schema registry " + (namesUrl ? $"at {registry.Address}" : $"of {Connection.NameOf(run.Parsed)}");
+            run.Context.Error.WriteLine($"Using {Place}.");
         }
 
         return await ToolRegistry.ReportingAsync(() => command(registry.Client)).ConfigureAwait(false);

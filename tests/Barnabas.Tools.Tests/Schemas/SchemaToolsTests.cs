@@ -50,9 +50,10 @@ public sealed class SchemaToolsTests(SecureCluster secure) : IClassFixture<Secur
         Assert.Equal(["READWRITE"], (await SchemasAsync($"mode {Subject} --reset")).Succeeded().Lines);
         Assert.StartsWith("Soft-deleted version 2 ", (await SchemasAsync($"delete {Subject} --schema-version latest")).Succeeded().Out);
         Assert.Equal(2, (await SchemasAsync($"list {Subject} --deleted")).Succeeded().Lines.Length);
-        (await SchemasAsync($"delete {Subject} --permanent")).Failed();
+        (await SchemasAsync($"delete {Subject} --permanent --yes")).Failed();
         (await SchemasAsync($"delete {Subject}")).Succeeded();
-        Assert.StartsWith("Permanently deleted versions 1, 2 ", (await SchemasAsync($"delete {Subject} --permanent")).Succeeded().Out);
+        Assert.Contains("add --yes", (await SchemasAsync($"delete {Subject} --permanent")).Failed().Error);
+        Assert.StartsWith("Permanently deleted versions 1, 2 ", (await SchemasAsync($"delete {Subject} --permanent --yes")).Succeeded().Out);
     }
 
     [Theory]
