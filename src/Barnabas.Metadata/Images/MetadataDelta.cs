@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.MetadataRecords;
 
 namespace Barnabas.Metadata.Images;
@@ -43,7 +44,7 @@ internal sealed class MetadataDelta(MetadataImage image)
             case TopicRecord record: ChangeTopics().Replay(record); break;
             case RemoveTopicRecord record: Replay(record); break;
             case ClearElrRecord record: ChangeTopics().Replay(record); break;
-            case ConfigRecord record: ChangeConfigurations().Replay(record); break;
+            case ConfigRecord record: Replay(record); break;
             case RegisterBrokerRecord record: ChangeCluster().Replay(record); break;
             case UnregisterBrokerRecord record: ChangeCluster().Replay(record); break;
             case FenceBrokerRecord record: ChangeCluster().Replay(record); break;
@@ -83,6 +84,17 @@ internal sealed class MetadataDelta(MetadataImage image)
 
     /// <summary>Has the effect of replaying a topic's records from a snapshot, but shares its partitions instead of copying them.</summary>
     internal void Create(TopicImage topic) => ChangeTopics().Create(TopicDelta.Creating(topic));
+
+    /// <summary>Each node notes a restored topic's origin itself, so that the controller's release does not matter.</summary>
+    private void Replay(ConfigRecord record)
+    {
+        ChangeConfigurations().Replay(record);
+        if (record is { ResourceType: (sbyte)ConfigResourceType.Topic, Name: MirrorSetting.Key, Value: { } mark }
+            && MirrorSetting.Parse(mark) is { SourceCluster: MirrorSetting.Backup, IsOriginal: false })
+        {
+            ChangeTopics().SetOrigin(record.ResourceName, mark);
+        }
+    }
 
     private void Replay(RemoveTopicRecord record)
     {

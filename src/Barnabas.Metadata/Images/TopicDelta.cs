@@ -12,6 +12,7 @@ internal sealed class TopicDelta
         Name = name;
         Id = id;
         Image = image;
+        Origin = image?.Origin;
     }
 
     public string Name { get; }
@@ -24,6 +25,9 @@ internal sealed class TopicDelta
     /// <summary>The new state of each partition that was changed or added, by partition id.</summary>
     public IReadOnlyDictionary<int, PartitionRegistration> PartitionChanges => _changes;
 
+    /// <inheritdoc cref="TopicImage.Origin"/>
+    internal string? Origin { get; set; }
+
     /// <summary>The topic after the delta. Null until the delta is applied.</summary>
     internal TopicImage? Result { get; private set; }
 
@@ -34,7 +38,7 @@ internal sealed class TopicDelta
     /// <summary>Lists all partitions of a topic as new.</summary>
     internal static TopicDelta Creating(TopicImage topic)
     {
-        var delta = new TopicDelta(topic.Name, topic.Id, null);
+        var delta = new TopicDelta(topic.Name, topic.Id, null) { Origin = topic.Origin };
         delta._changes.Capacity = topic.Partitions.Length;
         for (int id = 0; id < topic.Partitions.Length; id++)
         {
@@ -66,6 +70,6 @@ internal sealed class TopicDelta
             partitions[_changes.GetKeyAtIndex(i)] = _changes.GetValueAtIndex(i);
         }
 
-        return Result = new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions));
+        return Result = new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions)) { Origin = Origin };
     }
 }

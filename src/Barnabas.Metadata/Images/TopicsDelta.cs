@@ -22,7 +22,18 @@ internal sealed class TopicsDelta(TopicsImage image)
     /// <summary>What the delta means for one broker's replicas.</summary>
     public LocalReplicaChanges LocalChanges(int brokerId) => LocalReplicaChanges.Of(this, brokerId);
 
-    internal void Replay(TopicRecord record) => Create(new TopicDelta(record.Name, record.TopicId, null));
+    internal void Replay(TopicRecord record) =>
+        Create(new TopicDelta(record.Name, record.TopicId, null) { Origin = TopicImage.OriginIn(record) });
+
+    /// <summary>Settings may name a topic that does not exist.</summary>
+    internal void SetOrigin(string name, string mark)
+    {
+        Guid? id = _createdByName.TryGetValue(name, out Guid created) ? created : image.Find(name)?.Id;
+        if (id is not null && (_changed.ContainsKey(id.Value) || !_deleted.ContainsKey(id.Value)))
+        {
+            Change(id.Value, nameof(ConfigRecord)).Origin = mark;
+        }
+    }
 
     internal void Create(TopicDelta topic)
     {

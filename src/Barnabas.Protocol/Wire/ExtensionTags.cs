@@ -30,6 +30,7 @@ internal static class ExtensionTags
     public const int RestorePoint = 0xBA5C;
     public const int TopicCondition = 0xBA60;
     public const int TopicInheritance = 0xBA61;
+    public const int TopicOrigin = 0xBA67;
     public const int Arrival = 0xBA6A;
     public const int KnownPartitions = 0xBA6B;
 }

@@ -36,6 +36,20 @@ public sealed class TopicSuccessionTests
         Assert.All(Orders.Partitions, partition => Assert.Equal(epoch + 1, partition.LeaderEpoch));
     }
 
+    [Fact]
+    public void A_topic_remembers_the_restore_that_has_filled_it_also_in_a_snapshot_and_its_successor_does_not()
+    {
+        const string Filling = "copying:backup/c~since.3/tUhPDcXgTYqq51kyxS8Cjg";
+        const string Held = "copying:backup/c~since.9~original/tUhPDcXgTYqq51kyxS8Cjg";
+        SetMark(Filling, Condition(_id, "held"));
+        SetMark(Held, Condition(_id, Filling));
+
+        Assert.Equal(Filling, Orders.Origin);
+        Assert.Equal(Filling, Canonical.Replay(ImageWriter.Write(_cluster.Image)).Topics.Find("orders")!.Origin);
+        Assert.Equal(ErrorCode.None, Create(Creation(Condition(_id, Held))));
+        Assert.Null(Orders.Origin);
+    }
+
     [Theory]
     [InlineData(true, "taken")]
     [InlineData(true, "")]

@@ -24,7 +24,7 @@ internal static class BackupContents
         [
             .. from topic in image.Topics.ById.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)
                let settings = Public(ConfigResource.Topic(topic.Name), $"topic {topic.Name}", ConfigTable.Topic)
-               select new SavedTopic(topic.Name, topic.Id, settings, [.. topic.Partitions.Select(Save)]),
+               select new SavedTopic(topic.Name, topic.Id, settings, [.. topic.Partitions.Select(Save)]) { Origin = topic.Origin },
         ];
         var defaults = Public(ConfigResource.ClusterDefault, "all brokers", ConfigTable.Broker);
         SavedSettings[] groups =
@@ -48,6 +48,7 @@ internal static class BackupContents
             Brokers = [.. image.Cluster.Brokers.Keys.Union(replicas).Order()],
             NextProducerId = Math.Max(0, image.ProducerIds.NextProducerId),
             Topics = topics,
+            HasOrigins = true,
             BrokerSettings = defaults,
             GroupSettings = groups,
             ClientMetrics =

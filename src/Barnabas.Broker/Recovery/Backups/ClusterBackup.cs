@@ -18,6 +18,9 @@ internal sealed record ClusterBackup : BackupDocument
 
     public required IReadOnlyList<SavedTopic> Topics { get; init; }
 
+    /// <summary>False for releases up to 0.9.0, which save no <see cref="SavedTopic.Origin"/>.</summary>
+    public bool HasOrigins { get; init; }
+
     /// <summary>The dynamic defaults of all brokers.</summary>
     public required IReadOnlyDictionary<string, string> BrokerSettings { get; init; }
 
@@ -50,7 +53,11 @@ internal sealed record SavedRetention(long Ms, long Bytes, bool Deletes)
 }
 
 internal sealed record SavedTopic(
-    string Name, Guid Id, IReadOnlyDictionary<string, string> Settings, IReadOnlyList<SavedPartition> Partitions);
+    string Name, Guid Id, IReadOnlyDictionary<string, string> Settings, IReadOnlyList<SavedPartition> Partitions)
+{
+    /// <summary>The mark with which a restore has filled the topic, or null.</summary>
+    public string? Origin { get; init; }
+}
 
 internal sealed record SavedPartition(IReadOnlyList<int> Replicas, int LeaderEpoch);
 

@@ -41,7 +41,7 @@ internal static class RestoredMetadata
 
         foreach (SavedTopic topic in cluster.Topics)
         {
-            records.Add(new VersionedRecord(new TopicRecord { Name = topic.Name, TopicId = topic.Id }, 0));
+            records.Add(new VersionedRecord(TopicImage.RecordOf(topic.Name, topic.Id, topic.Origin), 0));
             records.AddRange(topic.Partitions.Select((partition, index) =>
                 new VersionedRecord(Stopped(partition, hasElr).ToRecord(topic.Id, index, version), version.PartitionRecordVersion)));
             records.AddRange(Settings(ConfigResourceType.Topic, topic.Name, topic.Settings));
