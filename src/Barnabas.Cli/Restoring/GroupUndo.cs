@@ -3,7 +3,6 @@ using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Operations.Offsets;
-using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Groups.Verbs;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -36,10 +35,7 @@ internal sealed class GroupUndo(RestoreSite site, Confirmation confirmation)
             throw new ToolException($"The group {Group} had no offsets{where} at {when}. Check the names, or choose another time.");
         }
 
-        Dictionary<TopicPartition, long> wanted = (
-            from topic in await UnchangedAsync(read).ConfigureAwait(false)
-            from offset in saved[topic.Id]
-            select (new TopicPartition(topic.Name, offset.Partition), offset.Offset)).ToDictionary();
+        Dictionary<TopicPartition, long> wanted = await PresentOffsetsAsync(points, read, saved).ConfigureAwait(false);
         GroupProgress now = await GroupProgress.FindAsync(Run, site.Admin, Group, static _ => { }).ConfigureAwait(false);
         var committed = now.Rows!.ToDictionary(static row => row.Partition, static row => row.Offset);
         var seek = new GroupSeek(site.Admin, new ListOffsetsOptions(), Run.Cancellation);
@@ -91,23 +87,67 @@ internal sealed class GroupUndo(RestoreSite site, Confirmation confirmation)
             select (saved.TopicId, offset)).ToLookup(static one => one.TopicId, static one => one.offset);
     }
 
-    /// <summary>An offset means nothing in another topic of the same name.</summary>
-    private async Task<List<SavedTopic>> UnchangedAsync(SavedTopic[] topics)
+    /// <summary>An offset means nothing in another topic of the same name, unless restores have put the same records there.</summary>
+    private async Task<Dictionary<TopicPartition, long>> PresentOffsetsAsync(
+        PointHistory points, SavedTopic[] topics, ILookup<Guid, SavedOffset> saved)
     {
-        var live = await site.Admin.DescribeTopicsAsync(topics.Select(static topic => topic.Name), null, Run.Cancellation).ConfigureAwait(false);
-        List<SavedTopic> unchanged =
-        [
-            .. from topic in topics
-               where live[topic.Name].Error?.Code != ErrorCode.UnknownTopicOrPartition && live[topic.Name].EnsureSuccess().Id == topic.Id
-               select topic,
-        ];
-        string[] others = [.. topics.Except(unchanged).Select(static topic => $"{topic.Name} has been deleted or replaced since then, so its offsets are left out.")];
-        if (unchanged is [])
+        Dictionary<TopicPartition, long> wanted = [];
+        List<string> others = [];
+        foreach (SavedTopic topic in topics)
+        {
+            if (await FollowAsync(site with { Name = topic.Name }, points, topic.Id, [.. saved[topic.Id]]).ConfigureAwait(false) is { } offsets)
+            {
+                offsets.ForEach(one => wanted[new TopicPartition(topic.Name, one.Partition)] = one.Offset);
+            }
+            else
+            {
+                others.Add($"{topic.Name} has been deleted or replaced since then, so its offsets are left out.");
+            }
+        }
+
+        if (wanted.Count == 0)
         {
             throw new ToolException([.. others, "Nothing was changed. To move the group by time, use barnabas groups seek."]);
         }
 
         Run.Context.Error.WriteLines(others);
-        return unchanged;
+        return wanted;
+    }
+
+    /// <summary>Takes offsets through each restore up to the present topic. Returns null if none leads there.</summary>
+    private static async Task<List<SavedOffset>?> FollowAsync(RestoreSite topic, PointHistory points, Guid id, List<SavedOffset> offsets)
+    {
+        TopicState? present = await topic.Present.ReadOffsetsAsync().ConfigureAwait(false);
+        if (present is null || present.Topic.Id == id)
+        {
+            return present is null ? null : offsets;
+        }
+
+        TopicHistory history = await topic.HistoryAsync(points, present).ConfigureAwait(false);
+        var lineage = new TopicLineage(history.States, present);
+        while (lineage.SuccessorOf(id) is var (successor, origin) && lineage.RestoredStateOf(origin) is { } restored)
+        {
+            if (origin.Source == id)
+            {
+                // Producers have used the offsets beyond the restored records again.
+                RestoredRanges ranges = RestoredRanges.Of(restored);
+                offsets = offsets.ConvertAll(one => one with { Offset = Math.Min(one.Offset, ranges.EndOf(one.Partition)) });
+            }
+            else
+            {
+                TopicChain chain = await TopicUndo.ChainOfAsync(topic, history.Points, origin, replacedId: null).ConfigureAwait(false);
+                int part = chain.Parts.TakeWhile(one => one.Topic.Id != id).Count();
+                if (part == chain.Parts.Count)
+                {
+                    return null;
+                }
+
+                offsets = offsets.ConvertAll(one => one with { Offset = one.Offset + chain.ShiftOf(part, one.Partition) });
+            }
+
+            id = successor.Topic.Id;
+        }
+
+        return id == present.Topic.Id ? offsets : null;
     }
 }

@@ -20,6 +20,9 @@ internal sealed class KeyChange(KeyedRecord first)
     /// <summary>Whether one of the key's records in the period may have come after it.</summary>
     public bool IsNearEnd { get; set; }
 
+    /// <summary>Whether the period has deleted the key, in any partition, and that deletion stays.</summary>
+    public bool IsErased { get; set; }
+
     /// <summary>The last record after the period that this revert has not written.</summary>
     public KeyedRecord? Later { get; set; }
 
@@ -42,13 +45,14 @@ internal sealed class KeyChange(KeyedRecord first)
 
     public KeyFate Fate => this switch
     {
+        { IsErased: true, Later: null, Earlier.Value: not null } => KeyFate.Erased,
         _ when HaveSameContent(Reverted, Last) => KeyFate.Unchanged,
         { Later: not null } => KeyFate.Spared,
         { Earlier.Value: not null } => KeyFate.Reverted,
         _ => KeyFate.Deleted,
     };
 
-    public KeyedRecord Reverted => Earlier ?? Tombstone;
+    public KeyedRecord Reverted => IsErased ? Tombstone : Earlier ?? Tombstone;
 
     public KeyedRecord Tombstone => Last with { Value = null, Headers = [] };
 

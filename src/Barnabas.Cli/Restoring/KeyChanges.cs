@@ -27,6 +27,9 @@ internal enum KeyFate
 
     /// <summary>It has its earlier value already.</summary>
     Unchanged,
+
+    /// <summary>A tombstone of the period has deleted it, so its earlier value does not come back.</summary>
+    Erased,
 }
 
 /// <summary>
@@ -42,11 +45,13 @@ internal sealed class KeyChanges
     private readonly TimeCut _since;
     private readonly TimeCut _until;
     private readonly long _firstHash;
+    private readonly bool _keepsTombstones;
     private long _endHash = Hashes;
     private long _bytes;
 
-    private KeyChanges(TimeCut since, TimeCut until, long firstHash)
+    private KeyChanges(TimeCut since, TimeCut until, long firstHash, bool keepsTombstones)
     {
+        _keepsTombstones = keepsTombstones;
         _since = since;
         _until = until;
         _firstHash = firstHash;
@@ -62,15 +67,20 @@ internal sealed class KeyChanges
 
     /// <summary>How many keys may have had a removed record as their last one before the period.</summary>
     public int Doubtful => All.Count(
-        change => change is { IsInPeriod: true, Later: null } && (change.Earlier?.Offset ?? -1) < _since.LastMissing(change.Partition));
+        change => change is { IsInPeriod: true, Later: null, IsErased: false } && (change.Earlier?.Offset ?? -1) < _since.LastMissing(change.Partition));
 
     /// <summary>How many keys would get another value if the undecided writes at the period's start were wrong.</summary>
     public int UndecidedAtStart => All.Count(
-        static change => change.Later is null && !KeyChange.HaveSameContent(change.Reverted, change.SurelyEarlier ?? change.Tombstone));
+        static change => change is { Later: null, IsErased: false }
+            && !KeyChange.HaveSameContent(change.Reverted, change.SurelyEarlier ?? change.Tombstone));
 
     /// <summary>How many keys would get another value if the undecided writes at the period's end were correct.</summary>
     public int UndecidedAtEnd => All.Count(
-        static change => change is { IsNearEnd: true, Fate: KeyFate.Reverted or KeyFate.Deleted });
+        static change => change is { IsNearEnd: true, Later: null, NeedsCorrection: true });
+
+    /// <summary>How many deleted keys the period has written again, so that they need another tombstone.</summary>
+    public int ErasedAgain => _changes.Values.Sum(
+        static changes => changes.Count(change => change.NeedsCorrection && SplitKey.FateOf(change, changes) == KeyFate.Erased));
 
     /// <summary>The records that must be appended now.</summary>
     public IEnumerable<KeyedRecord> Corrections => _changes.Values.SelectMany(static changes => changes switch
@@ -87,13 +97,14 @@ internal sealed class KeyChanges
     /// <param name="since">The start of the period.</param>
     /// <param name="until">The end of the period.</param>
     /// <param name="maxBytes">For the records of one range.</param>
+    /// <param name="keepsTombstones">Whether a key that the period has deleted stays deleted.</param>
     public static async IAsyncEnumerable<KeyChanges> FindAsync(
-        Func<IAsyncEnumerable<KeyedRecord>> read, TimeCut since, TimeCut until, long maxBytes)
+        Func<IAsyncEnumerable<KeyedRecord>> read, TimeCut since, TimeCut until, long maxBytes, bool keepsTombstones = false)
     {
         for (long first = 0; first < Hashes;)
         {
             // The first pass finds the keys, and the second their earlier values.
-            var changes = new KeyChanges(since, until, first);
+            var changes = new KeyChanges(since, until, first, keepsTombstones);
             await changes.ScanAsync(read(), maxBytes).ConfigureAwait(false);
             if (changes._changes.Count > 0)
             {
@@ -124,8 +135,9 @@ internal sealed class KeyChanges
         }
         else
         {
-            change = new KeyChange(record);
-            _changes[key] = [.. changes ?? [], change];
+            change = new KeyChange(record) { IsErased = changes?[0].IsErased == true };
+            changes = [.. changes ?? [], change];
+            _changes[key] = changes;
         }
 
         if (isEarlier)
@@ -137,6 +149,10 @@ internal sealed class KeyChanges
         {
             change.IsInPeriod = true;
             change.IsNearEnd |= _until.IsUndecided(record);
+            if (_keepsTombstones && record.Value is null && !SplitKey.IsMarked(record))
+            {
+                Array.ForEach(changes, static one => one.IsErased = true);
+            }
         }
         else if (record.Offset != change.AppendedAt)
         {

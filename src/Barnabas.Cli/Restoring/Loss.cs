@@ -21,7 +21,7 @@ internal enum UndoAction
 /// <param name="Findings">A sentence for each mistake.</param>
 internal sealed record Loss(UndoAction Action, RestoreMark Mark, KeptPoint Before, IReadOnlyList<string> Findings)
 {
-    /// <summary>Whether a restore has made the present topic without these records. That may have been the operator's choice.</summary>
+    /// <summary>Whether a restore has passed over these records, perhaps deliberately, or may have brought them back.</summary>
     public bool IsPassedOver { get; init; }
 
     /// <summary>Whether the records are all in the point <see cref="Before"/>. Otherwise later points have some too.</summary>

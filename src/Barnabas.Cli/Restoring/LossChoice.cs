@@ -1,5 +1,4 @@
 using System.Globalization;
-using Barnabas.Broker.Backups;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
@@ -46,13 +45,10 @@ internal sealed record LossChoice(Invocation Run, string Name, Confirmation Conf
         };
     }
 
-    /// <summary>The command that restores the topic of one point under another name.</summary>
-    public string CopyOf(KeptPoint point) => $"barnabas restore --topic {Name} --point {point.Round} --as {Name}-{point.Round}{Flags}";
-
     private string CommandFor(Loss loss) => loss switch
     {
         { Action: not UndoAction.Copy } => $"barnabas undo {Name} --point {loss.Before.Round}{Flags}",
-        { IsOfOnePoint: true } => CopyOf(loss.Before),
+        { IsOfOnePoint: true } => $"barnabas restore --topic {Name} --point {loss.Before.Round} --as {Name}-{loss.Before.Round}{Flags}",
         _ => $"barnabas restore --topic {Name} --since {loss.Before.TimeMs} --as {Name}-{loss.Before.Round}{Flags}",
     };
 }

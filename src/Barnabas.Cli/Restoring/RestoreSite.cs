@@ -70,38 +70,17 @@ internal sealed record RestoreSite(Invocation Run, AdminClient Admin, RemoteSegm
             $"The backup makes no consistent restore point. {points.List.Latest.Flaw ?? "See barnabas restore --verify."}");
     }
 
-    /// <summary>
-    /// Whether the cluster's topic is the result of an earlier restore of a chain, and not a client's new topic.
-    /// Null if the topic is long enough to be that result, but no record at the common offsets decides the question.
-    /// </summary>
-    public async Task<bool?> IsRestoredAsync(TopicChain chain, TopicState present)
+    /// <summary>Reads all topics that have had the name. Only a restore point tells the origin of the present one, so it may need another.</summary>
+    public async Task<TopicHistory> HistoryAsync(PointHistory points, TopicState? present)
     {
-        Guid id = present.Topic.Id;
-        TopicChain earlier = chain.Without(id);
-        TopicCopy? saved = chain.Parts.FirstOrDefault(part => part.Topic.Id == id);
-        if (await CompareAsync().ConfigureAwait(false) is { } isSame)
+        TopicHistory history = await TopicHistory.AllAsync(points, Name, Run.Cancellation).ConfigureAwait(false);
+        if (present is not { Mark: null } || history.States is [] || history.States[^1].Topic.Id == present.Topic.Id
+            || points.List.Latest.Cluster.ClusterId != ClusterId)
         {
-            return isSame;
+            return history;
         }
 
-        if (!RestoredRanges.Of(present).Reaches(earlier.Ranges))
-        {
-            return false;
-        }
-
-        if (saved is null || !new TopicChain([saved]).Ranges.Reaches(earlier.Ranges))
-        {
-            Run.Context.Error.WriteLine($"Waiting for a restore point with the present topic {Name}.");
-            PointHistory points = await NextPointAsync().ConfigureAwait(false);
-            TopicHistory history = (await TopicHistory.AllAsync(points, Name, Run.Cancellation).ConfigureAwait(false)).Of(id);
-            saved = history.States is []
-                ? throw new ToolException($"The backup does not have the present topic {Name}. Use barnabas restore with --as.")
-                : await TopicCopy.JoinAsync(Segments, history, undoesCompaction: false, Run.Cancellation).ConfigureAwait(false);
-        }
-
-        return await CompareAsync().ConfigureAwait(false);
-
-        async Task<bool?> CompareAsync() =>
-            saved is null ? null : await RecordComparison.HasRecordsOfAsync(saved, earlier).ConfigureAwait(false);
+        Run.Context.Error.WriteLine($"Waiting for a restore point with the present topic {Name}.");
+        return await TopicHistory.AllAsync(await NextPointAsync().ConfigureAwait(false), Name, Run.Cancellation).ConfigureAwait(false);
     }
 }

@@ -7,6 +7,7 @@ using Barnabas.Cli.Server;
 using Barnabas.Cli.Storage;
 using Barnabas.Client.Administration;
 using Barnabas.Metadata.Features;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.MetadataRecords;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
@@ -95,6 +96,7 @@ internal sealed class RestoreTool : Tool
     private Connection Connection { get; } = new()
     {
         HasDefaults = true,
+        ClientId = CopyEnvelope.RestoreClientId,
         OnlyReads = static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name is "--verify" or "--dry-run" && parsed.Has(flag)),
     };
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Protocol.Copying;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
@@ -8,7 +9,7 @@ namespace Barnabas.Cli.Restoring;
 internal sealed class RevertFlags
 {
     public IEnumerable<Option> All =>
-        [Config, Container, Since, Until, NearSince.Flag, NearUntil.Flag, DryRun, AcceptLoss, Confirmation.Yes, .. Connection.All];
+        [Config, Container, Since, Until, NearSince.Flag, NearUntil.Flag, UndoTombstones, DryRun, AcceptLoss, Confirmation.Yes, .. Connection.All];
 
     public Option<string?> Config { get; init; } =
         Flags.Text("--config", "file", "Any broker's configuration, which names the object store.");
@@ -26,14 +27,22 @@ internal sealed class RevertFlags
 
     public CutDecision NearUntil { get; } = new("--until", isStart: false);
 
+    public Option<bool> UndoTombstones { get; } =
+        Flags.Switch("--undo-tombstones", "Also brings back the keys that were deleted between the two times, including erased personal data.");
+
     public Option<bool> DryRun { get; init; } = Flags.Switch("--dry-run", "Counts the keys, and changes nothing.");
 
     public Option<bool> AcceptLoss { get; init; } =
         Flags.Switch("--accept-loss", "Continues although the backup lacks records. A key may then get an older value, or a tombstone.");
 
-    public Connection Connection { get; } = new()
+    /// <summary>Null unless the command needs a schema registry.</summary>
+    public Option<string?>? Registry { get; init; }
+
+    public Connection Connection => field ??= new Connection
     {
+        Registry = Registry,
         HasDefaults = true,
+        ClientId = CopyEnvelope.RestoreClientId,
         OnlyReads = static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name == "--dry-run" && parsed.Has(flag)),
     };
 

@@ -84,7 +84,7 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
         TimeCut until = untilMs is null ? TimeCut.At(ends) : await cuts.AtAsync(untilMs.Value).ConfigureAwait(false);
         since.AreUncertainAfter = _nearSince;
         until.AreUncertainAfter = _nearUntil;
-        var revert = new TopicRevert(run, topic.Name, history, since, until);
+        var revert = new TopicRevert(run, topic.Name, history, since, until, keepsTombstones: !run.Has(flags.UndoTombstones));
         await revert.CountAsync().ConfigureAwait(false);
         bool isAfterBackup = states[^1].Kept.TakenAtMs < sinceMs || copy.Undecided.Count > 0;
         if (revert.Doubtful > 0 && isAfterBackup && await TrySavePointAsync(admin).ConfigureAwait(false))
@@ -105,7 +105,8 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
 
         // Both 2h and now would mean other times in a second run.
         string period = $"{flags.Since.Name} {sinceMs}{flags.NearSince.ArgumentsFor(since)} "
-            + $"{flags.Until.Name} {untilMs ?? nowMs}{flags.NearUntil.ArgumentsFor(until)}";
+            + $"{flags.Until.Name} {untilMs ?? nowMs}{flags.NearUntil.ArgumentsFor(until)}"
+            + run.Parsed.Repeat([flags.UndoTombstones]);
         await AppendAsync(revert, count, period).ConfigureAwait(false);
     }
 
@@ -247,6 +248,7 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
 
     /// <summary>Keys and values stay the bytes that they are.</summary>
     private Dictionary<string, string> ClientProperties() => flags.Connection.PropertiesOf(run.Parsed)
-        .Where(static pair => pair.Key is not ("key.serializer" or "value.serializer" or "key.deserializer" or "value.deserializer"))
+        .Where(static pair => pair.Key is not ("key.serializer" or "value.serializer" or "key.deserializer" or "value.deserializer" or "client.id"))
+        .Append(KeyValuePair.Create("client.id", flags.Connection.ClientId!))
         .ToDictionary();
 }

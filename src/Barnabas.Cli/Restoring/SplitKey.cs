@@ -30,6 +30,11 @@ internal static class SplitKey
             return change.Fate;
         }
 
+        if (change.Later is null && home.Fate == KeyFate.Erased)
+        {
+            return KeyFate.Erased;
+        }
+
         bool getsHomeRecord = change.Fate == KeyFate.Deleted || (change.Fate != KeyFate.Reverted && Covering(changes, home) == change);
         if (!getsHomeRecord)
         {
@@ -38,6 +43,8 @@ internal static class SplitKey
 
         return home.Wanted.Value is null ? KeyFate.Deleted : KeyFate.Reverted;
     }
+
+    public static bool IsMarked(KeyedRecord record) => record is { Value: null, Headers: [{ Key: Mark }] };
 
     /// <summary>The partition of the key's newest record after the period, or else before it; null if the key is new.</summary>
     private static KeyChange? HomeOf(KeyChange[] changes) =>
@@ -58,6 +65,4 @@ internal static class SplitKey
 
     private static KeyedRecord Marked(KeyChange change) =>
         change is { Later: null, Wanted.Value: null } ? change.Wanted with { Headers = [new Header(Mark, [])] } : change.Wanted;
-
-    private static bool IsMarked(KeyedRecord record) => record is { Value: null, Headers: [{ Key: Mark }] };
 }

@@ -1,15 +1,16 @@
 using Barnabas.Cli.Restoring.Backups;
+using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Cli.Restoring;
 
 /// <summary>The topics that have had one name, and which of them a restore has filled from which. Pure.</summary>
 internal sealed class TopicLineage
 {
-    /// <summary>Each deleted topic is compared with the later ones, and tests may use a name hundreds of times.</summary>
+    /// <summary>The lost records of each deleted topic are read, and tests may use a name hundreds of times.</summary>
     public const int MaxDeleted = 10;
 
     private readonly ILookup<Guid, TopicState> _states;
-    private readonly Dictionary<Guid, Guid> _successors = [];
+    private readonly Dictionary<Guid, RestoreMark> _origins;
     private readonly List<TopicState> _topics;
 
     /// <param name="saved">Those of all saved topics with the name, the oldest first.</param>
@@ -21,6 +22,8 @@ internal sealed class TopicLineage
         TopicState[] deleted = [.. TopicHistory.LastOfEach(states).Where(last => last != present)];
         _states = states.ToLookup(static state => state.Topic.Id);
         _topics = [.. deleted.TakeLast(MaxDeleted).Append(present).OfType<TopicState>()];
+        _origins = saved.Where(static state => state.Origin is not null).DistinctBy(static state => state.Topic.Id)
+            .ToDictionary(static state => state.Topic.Id, static state => state.Origin!);
         Present = present;
         Omitted = Math.Max(0, deleted.Length - MaxDeleted);
         Restores = [.. deleted.TakeLast(MaxDeleted).GroupBy(SourceOf).Select(static parts => parts.Last())];
@@ -39,32 +42,11 @@ internal sealed class TopicLineage
 
     /// <summary>The topic that a restore has deleted last, if no topic has its records yet.</summary>
     public TopicState? Unfinished => _topics.FindLast(last => last != Present) is { Mark: not null } held
-        && !_successors.ContainsKey(held.Topic.Id) ? held : null;
+        && SuccessorOf(held.Topic.Id) is null && !MayBeRestored(held.Topic.Id) ? held : null;
 
     /// <summary>The restore that would bring back a deleted topic.</summary>
     public static RestoreMark MarkOf(TopicState last, string cluster) =>
         last.Mark?.ForFilling ?? new RestoreMark(cluster, last.Topic.Id) { Since = last.Kept.Round };
-
-    /// <summary>
-    /// The records by which the result of a deleted topic's restore is recognized. If the topic was empty in the end, they come
-    /// from an earlier point, because otherwise any longer topic would count as that result.
-    /// </summary>
-    public RestoreMark EvidenceOf(TopicState last, string cluster)
-    {
-        TopicState withRecords = _states[last.Topic.Id]
-            .LastOrDefault(static state => state.Copies.Values.Any(static copy => copy.Start < copy.End), last);
-        RestoreMark mark = MarkOf(last, cluster);
-        return last.Mark is null ? mark with { Since = withRecords.Kept.Round } : mark;
-    }
-
-    /// <summary>Notes that a later topic is the result of restoring one of the <see cref="Restores"/>.</summary>
-    public void Link(TopicState restored, TopicState result)
-    {
-        foreach (TopicState part in PartsOf(SourceOf(restored)))
-        {
-            _successors[part.Topic.Id] = result.Topic.Id;
-        }
-    }
 
     public TopicState[] StatesOf(Guid id) => [.. _states[id]];
 
@@ -73,20 +55,42 @@ internal sealed class TopicLineage
 
     public bool IsFollower(Guid id) => _states[id].Last() is var last && SourceOf(last) != id;
 
-    /// <summary>
-    /// The first state of the topic into which a topic was restored, if it was. Flawed points are passed over, because the backup
-    /// may take several rounds to save the restored records.
-    /// </summary>
-    public TopicState? SuccessorOf(Guid id) => _successors.TryGetValue(id, out Guid later)
-        ? _states[later].FirstOrDefault(static state => state.Kept.IsUsable, _states[later].Last())
-        : null;
+    /// <summary>The last state of the latest topic into which a topic was restored, and the restore that did it.</summary>
+    public (TopicState Last, RestoreMark Origin)? SuccessorOf(Guid id) =>
+        After(id).LastOrDefault(later => _origins.GetValueOrDefault(later.Topic.Id)?.Source == SourceOf(_states[id].Last())) is { } found
+            ? (found, _origins[found.Topic.Id])
+            : null;
 
-    public bool IsResultOfRestore(Guid id) => _successors.ContainsValue(id);
+    /// <summary>
+    /// Whether a later topic may have a topic's records, although no origin says so. A mirror, or a restore by an earlier release,
+    /// may have filled that topic. So may the restore of a copy with another name.
+    /// </summary>
+    public bool MayBeRestored(Guid id) => SuccessorOf(id) is null && After(id).Any(later =>
+        _origins.TryGetValue(later.Topic.Id, out RestoreMark? origin)
+            ? !_states.Contains(origin.Source)
+            : _states[id].Last().LacksOrigins
+                || _states[later.Topic.Id].Any(static state => state.LacksOrigins || WasMirrored(state)));
+
+    public bool IsResultOfRestore(Guid id) => _origins.TryGetValue(id, out RestoreMark? origin) && _states.Contains(origin.Source);
 
     /// <summary>The position among the <see cref="Topics"/> of the oldest topic whose records a topic has.</summary>
-    public int OriginOf(Guid id) => _successors.Where(link => link.Value == id).Select(link => OriginOf(link.Key))
-        .Append(_topics.FindIndex(last => last.Topic.Id == id))
-        .Min();
+    public int PositionOf(Guid id)
+    {
+        int own = IndexOf(id);
+        return _origins.TryGetValue(id, out RestoreMark? origin) && IndexOf(origin.Source) is >= 0 and var index && index < own
+            ? PositionOf(origin.Source)
+            : own;
+    }
+
+    /// <summary>The state in which a restore has found its source. If that point was thinned out, it is an earlier one, or null.</summary>
+    public TopicState? RestoredStateOf(RestoreMark origin) =>
+        _states[origin.Source].LastOrDefault(state => origin.Point is null || state.Kept.Round <= origin.Point);
 
     private static Guid SourceOf(TopicState last) => last.Mark?.Source ?? last.Topic.Id;
+
+    private static bool WasMirrored(TopicState state) => state.Mark is null && state.Topic.Settings.ContainsKey(MirrorSetting.Key);
+
+    private int IndexOf(Guid id) => _topics.FindIndex(last => last.Topic.Id == id);
+
+    private IEnumerable<TopicState> After(Guid id) => _topics.SkipWhile(last => last.Topic.Id != id).Skip(1);
 }

@@ -1,8 +1,10 @@
+using System.CommandLine;
 using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Copying;
 using Barnabas.Operations.Settings;
 using Barnabas.Storage.Tiering.Stores;
+using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 using static Barnabas.Cli.Restoring.Backups.RestoreWords;
@@ -17,6 +19,9 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
 {
     /// <summary>Beyond the next check of retention, so that the operator can read the output.</summary>
     private const long MarginMs = 5 * 60_000;
+
+    /// <summary>The brokers let a burst of ten seconds pass, and some producers give up after 30.</summary>
+    private const int MaxThrottledSeconds = 30;
 
     /// <summary>
     /// Null for <c>restore</c>, which asks only before a deletion, and leaves the limits lifted. Otherwise the limits that are put back.
@@ -33,6 +38,9 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
 
     private Presenter Results => site.Run.Results;
 
+    public static Option<bool> ThrottlingFlag() =>
+        Flags.Switch("--accept-throttling", "Continues although your quota slows down the copy, during which the topic refuses producers.");
+
     public static ToolException Occupied(string name) => new(
         $"The cluster has a topic {name}, and a restore never overwrites a topic. Choose another name with --as. If {name} was deleted "
         + $"by mistake and created again, barnabas undo {name} --config FILE brings back the old records, and keeps the new ones.");
@@ -42,7 +50,7 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
     /// <param name="present">The cluster's topic, which is replaced, or continued if it is being filled.</param>
     public async Task RunAsync(TopicChain chain, TopicGroups groups, TopicState? present)
     {
-        await CheckAsync(chain).ConfigureAwait(false);
+        await CheckAsync(chain, stopsProducers: present?.Mark is null && chain.First.Topic.Name == Name).ConfigureAwait(false);
         await RestorePermissions.RequireForTopicAsync(site, chain.Ranges, isBegun: present is { IsIncomplete: true }).ConfigureAwait(false);
         if (present is { IsIncomplete: true })
         {
@@ -76,7 +84,7 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
         await FillAsync(new TopicFill(site, mark.ForFilling, chain), id.Value, chain, groups, chain.Ranges).ConfigureAwait(false);
     }
 
-    private async Task CheckAsync(TopicChain chain)
+    private async Task CheckAsync(TopicChain chain, bool stopsProducers)
     {
         if (chain.Damage.Any() && !site.Request.AcceptsLoss)
         {
@@ -84,10 +92,19 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
                 + "or add --accept-loss to restore the topic without those records.");
         }
 
-        if ((await new CopyWriter(site.Admin.Cluster).CheckAsync(site.Run.Cancellation).ConfigureAwait(false)).Lacking is [var broker, ..])
+        CopySupport support = await new CopyWriter(site.Admin.Cluster).CheckAsync(site.Run.Cancellation).ConfigureAwait(false);
+        if (support.Lacking is [var broker, ..])
         {
             throw new ToolException($"Broker {broker} cannot take records at their old offsets. Upgrade that broker, "
                 + "and run the command again.");
+        }
+
+        long seconds = (long)(chain.Parts.Sum(static part => part.Bytes) / support.Quota);
+        if (stopsProducers && seconds > MaxThrottledSeconds && !site.Request.AcceptsThrottling)
+        {
+            throw new ToolException($"Nothing has changed. Under your quota, {Name} would refuse producers for up to {Count(seconds, "second")}, "
+                + "so they could drop records. Ask an administrator to run the command, because no quota applies to a user with "
+                + "AlterConfigs on the cluster. Or stop the producers, and add --accept-throttling.");
         }
     }
 
@@ -119,9 +136,9 @@ internal sealed class TopicRecovery(RestoreSite site, RestoreMark mark, Confirma
             if (await site.Present.IdAsync().ConfigureAwait(false) is { } id && chain.Parts.All(part => part.Topic.Id != id)
                 && await site.Present.ReadAsync().ConfigureAwait(false) is { } topic && topic.Topic.Id == id)
             {
-                return topic.Mark is null && await site.IsRestoredAsync(chain, topic).ConfigureAwait(false) == false
+                return topic.Mark is null
                     ? topic
-                    : throw new ToolException($"Another command has restored {Name} meanwhile, or is doing so. "
+                    : throw new ToolException($"Another command is restoring {Name}. "
                         + $"When it has ended, check the result with barnabas undo {Name} --dry-run.");
             }
 

@@ -165,7 +165,7 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
             throw Refusal($"The backup lacks records that partition {lacking} still has. See barnabas restore --verify.");
         }
 
-        if (Id != plan.Source && await RecordComparison.HasRecordsOfAsync(copy, chain.Without(Id)).ConfigureAwait(false) == true)
+        if (RestoreMark.Parse(copy.Topic.Origin)?.Source == plan.Source)
         {
             throw Refusal(
                 $"Another restore has already brought back records of the deleted topic, which would be there twice. {UseCopy}");

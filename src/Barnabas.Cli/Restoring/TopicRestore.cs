@@ -19,12 +19,15 @@ internal sealed class TopicRestore(Connection connection)
     public Option<string?> Since { get; } = Flags.Text(
         "--since", "time", "With --topic, all records that the topic has had since this time. Without --as, they replace the topic.");
 
-    public IEnumerable<Option> Options => [Topic, As, Since, _confirmation.Yes];
+    public IEnumerable<Option> Options => [Topic, As, Since, AcceptThrottling, _confirmation.Yes];
 
     private Option<string?> As { get; } = Flags.Text("--as", "topic", "With --topic, the topic to create (default: the same name).");
 
+    private Option<bool> AcceptThrottling { get; } = TopicRecovery.ThrottlingFlag();
+
     public async Task<int> RunAsync(Invocation run, RemoteSegments segments, RestoreRequest request)
     {
+        request = request with { AcceptsThrottling = run.Has(AcceptThrottling) };
         string saved = run.Require(Topic);
         string name = run.Get(As) ?? saved;
         long? sinceMs = SinceOf(run);

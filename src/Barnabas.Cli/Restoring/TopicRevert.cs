@@ -10,7 +10,7 @@ namespace Barnabas.Cli.Restoring;
 /// Returns the keys of a compacted topic to their values before a period, by appending. It compares with what the topic has now, so a
 /// repeated run appends only what is still missing. Used once.
 /// </summary>
-internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory history, TimeCut since, TimeCut until)
+internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory history, TimeCut since, TimeCut until, bool keepsTombstones)
 {
     private const long MaxBytes = 256 << 20;
 
@@ -21,6 +21,7 @@ internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory his
 
     /// <summary>The count's result, unless that was too large to keep.</summary>
     private KeyChanges? _found;
+    private long _erasedAgain;
 
     /// <summary>After the count, how many keys may get an older value than their last one before the period.</summary>
     public long Doubtful { get; private set; }
@@ -36,12 +37,14 @@ internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory his
     {
         _found = null;
         _counts.Clear();
+        _erasedAgain = 0;
         Doubtful = 0;
         UndecidedAtStart = 0;
         UndecidedAtEnd = 0;
         await foreach (KeyChanges changes in FindAsync().ConfigureAwait(false))
         {
             _found = changes.HasAllKeys ? changes : null;
+            _erasedAgain += changes.ErasedAgain;
             Doubtful += changes.Doubtful;
             UndecidedAtStart += changes.UndecidedAtStart;
             UndecidedAtEnd += changes.UndecidedAtEnd;
@@ -56,7 +59,8 @@ internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory his
     public long Preview()
     {
         KeyFate[] fates = Enum.GetValues<KeyFate>();
-        var listing = new Listing("Keys that were written in the period", "Topic", "Partition", "Reverted", "Deleted", "Spared", "Unchanged");
+        var listing = new Listing(
+            "Keys that were written in the period", "Topic", "Partition", "Reverted", "Deleted", "Spared", "Unchanged", "Erased");
         foreach (int partition in _counts.Keys.Select(static key => key.Partition).Distinct().Order())
         {
             listing.Add([topic, partition, .. fates.Select(fate => (object)_counts.GetValueOrDefault((partition, fate)))]);
@@ -73,10 +77,16 @@ internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory his
                 $"Keys that get their earlier value: {Total(KeyFate.Reverted)}",
                 $"New keys that get a tombstone: {Total(KeyFate.Deleted)}",
                 $"Keys that keep a later value: {Total(KeyFate.Spared)}",
-                $"Keys that have their earlier value already: {Total(KeyFate.Unchanged)}");
+                $"Keys that have their earlier value already: {Total(KeyFate.Unchanged)}",
+                $"Deleted keys that stay deleted: {Total(KeyFate.Erased)}");
         }
 
-        return Total(KeyFate.Reverted) + Total(KeyFate.Deleted);
+        if (Total(KeyFate.Erased) > 0)
+        {
+            run.Results.Tell("A tombstone may have erased personal data, so it stays. If the tombstones were wrong too, add --undo-tombstones.");
+        }
+
+        return Total(KeyFate.Reverted) + Total(KeyFate.Deleted) + _erasedAgain;
 
         long Total(KeyFate fate) => _counts.Where(one => one.Key.Fate == fate).Sum(static one => one.Value);
     }
@@ -118,5 +128,5 @@ internal sealed class TopicRevert(Invocation run, string topic, KeyedHistory his
         return [.. changes.Corrections.Take(MaxCorrections)];
     }
 
-    private IAsyncEnumerable<KeyChanges> FindAsync() => KeyChanges.FindAsync(history.ReadAllAsync, since, until, MaxBytes);
+    private IAsyncEnumerable<KeyChanges> FindAsync() => KeyChanges.FindAsync(history.ReadAllAsync, since, until, MaxBytes, keepsTombstones);
 }

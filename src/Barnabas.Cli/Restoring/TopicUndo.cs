@@ -3,7 +3,6 @@ using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Stores;
-using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Restoring;
@@ -46,7 +45,7 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
                 $"{site.Segments.Store.Location} has the backup of cluster {owner}, not of {site.ClusterId}.");
         }
 
-        TopicHistory history = await TopicHistory.AllAsync(points, Name, Run.Cancellation).ConfigureAwait(false);
+        TopicHistory history = await site.HistoryAsync(points, present).ConfigureAwait(false);
         if (history.Unreadable.Count > 0 && !site.Request.AcceptsLoss)
         {
             throw new ToolException(
@@ -60,7 +59,7 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
             return;
         }
 
-        TopicLineage lineage = await LineageOfAsync(history, present).ConfigureAwait(false);
+        var lineage = new TopicLineage(history.States, present);
         if (lineage.Unfinished is { } held)
         {
             await FinishAsync(history, held.Mark!.ForFilling, present, $"It has deleted {Name}, after the backup had saved all records.")
@@ -88,43 +87,6 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
             : RestoreAsync(history, loss.Mark, present);
         await undoing.ConfigureAwait(false);
     }
-
-    /// <summary>Finds the result of each deleted topic's restore, if it has had one.</summary>
-    private async Task<TopicLineage> LineageOfAsync(TopicHistory history, TopicState? present)
-    {
-        var lineage = new TopicLineage(history.States, present);
-
-        // Any topic has all records of one that never had any.
-        foreach (TopicState deleted in lineage.Restores.Where(static last => last.Mark is not null || last.Copies.Values.Any(static copy => copy.End > 0)))
-        {
-            foreach (TopicState later in lineage.Topics.SkipWhile(last => last != deleted).Skip(1))
-            {
-                RestoreMark mark = lineage.EvidenceOf(deleted, site.ClusterId);
-                TopicChain chain = await ChainOfAsync(site, history.Points, mark, later.Topic.Id).ConfigureAwait(false);
-                bool? isRestored = await site.IsRestoredAsync(chain, later).ConfigureAwait(false);
-                if (isRestored is null && deleted.Copies.Values.Any(static copy => copy.Start < copy.End))
-                {
-                    TellDoubt(deleted.Kept);
-                }
-
-                // Without common offsets, the restored records have probably expired since.
-                if (isRestored ?? true)
-                {
-                    lineage.Link(deleted, later);
-                    break;
-                }
-            }
-        }
-
-        return lineage;
-    }
-
-    private void TellDoubt(KeptPoint last) => Run.Context.Error.WriteLines(
-    [
-        $"After {RestoreWords.Time(last.TakenAtMs)}, {Name} was deleted. Whether it was restored is unknown, because the next topic "
-            + "no longer has those offsets. For a copy of the deleted topic, run:",
-        $"  {choice.CopyOf(last)}",
-    ]);
 
     private async Task<List<Deletion>> DeletionsOfAsync(TopicHistory history, TopicLineage lineage)
     {
@@ -228,7 +190,7 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
         {
             throw new ToolException(
                 $"The cluster has no topic {Name}, and the backup has no deleted one. See barnabas restore --list. "
-                + "For the offsets of a group, use --group.");
+                + "For the offsets of a group, use --group. For a subject, use --subject.");
         }
 
         if (history.States is [])
@@ -241,6 +203,6 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
         Run.Results.Tell(
             $"There is nothing to undo: {Name} has no lowered limit, and lacks no saved records that its retention would have kept.",
             $"For wrong values, add --since TIME. For expired records, use barnabas restore --topic {Name} --since TIME.",
-            "For a wrong reset of a group's offsets, use --group.");
+            "For a wrong reset of a group's offsets, use --group. For a deleted subject of the schema registry, use --subject.");
     }
 }

@@ -29,13 +29,23 @@ internal sealed class UndoPlanner(string name, string cluster, TopicLineage line
     /// <summary>A restore puts the lost records before those of the present topic, which is right only if they are older.</summary>
     private Loss Placed(Loss loss)
     {
+        if (lineage.MayBeRestored(loss.Mark.Source))
+        {
+            string doubt = $"A later topic {name} may already have these records. Check that first, or they will be there twice.";
+            loss = loss with { IsPassedOver = true, Findings = [.. loss.Findings, doubt] };
+        }
+
         if (lineage.Present is not { Topic.Id: var present } || loss.Mark.Source == present)
         {
             return loss;
         }
 
-        bool isOlder = lineage.OriginOf(loss.Mark.Source) < lineage.OriginOf(present);
-        return loss with { Action = isOlder ? loss.Action : UndoAction.Copy, IsPassedOver = lineage.IsResultOfRestore(present) };
+        bool isOlder = lineage.PositionOf(loss.Mark.Source) < lineage.PositionOf(present);
+        return loss with
+        {
+            Action = isOlder ? loss.Action : UndoAction.Copy,
+            IsPassedOver = loss.IsPassedOver || lineage.IsResultOfRestore(present),
+        };
     }
 
     private Loss? DeletionOf(TopicState last)
@@ -47,19 +57,23 @@ internal sealed class UndoPlanner(string name, string cluster, TopicLineage line
 
         RestoreMark mark = TopicLineage.MarkOf(last, cluster);
         long offsets = lineage.PartsOf(mark.Source).Sum(static part => part.Copies.Values.Sum(static copy => copy.End - copy.Start));
-        bool isLost = lineage.SuccessorOf(last.Topic.Id) is { } successor
-            ? !RestoredRanges.Of(successor).Reaches(RestoredRanges.Of(last))
+        bool isLost = lineage.SuccessorOf(last.Topic.Id) is var (successor, origin)
+            ? !Reaches(successor) || (origin.Point is not null && !Reaches(lineage.RestoredStateOf(origin)))
             : offsets > 0 || last == lineage.Topics[^1];
         string finding = $"{When(last)}, {name} was deleted with {Count(last.Topic.Partitions.Count, "partition")} "
             + $"and {(offsets == 0 ? "no records" : $"up to {Count(offsets, "record")}")}.";
         return isLost ? new Loss(UndoAction.Restore, mark, last.Kept, [finding]) { IsOfOnePoint = true } : null;
+
+        // The backup may take several rounds to save the restored records.
+        bool Reaches(TopicState? state) =>
+            state is not null && (!state.Kept.IsUsable || RestoredRanges.Of(state).Reaches(RestoredRanges.Of(last)));
     }
 
     private Loss? ChangesOf(TopicState last)
     {
         TopicState[] own = lineage.StatesOf(last.Topic.Id);
-        TopicState? successor = lineage.SuccessorOf(last.Topic.Id);
-        Deletion[] lost = [.. deletions.Where(one => one.Before.Topic.Id == last.Topic.Id && !IsBackIn(successor, one))];
+        RestoreMark? restore = lineage.SuccessorOf(last.Topic.Id)?.Origin;
+        Deletion[] lost = [.. deletions.Where(one => one.Before.Topic.Id == last.Topic.Id && !IsBack(restore, one))];
         List<(TopicState Before, TopicState After)> lowered =
             [.. own.Zip(own.Skip(1)).Where(static step => EarlierLimits.IsLowered(step.First, step.Second))];
         List<(TopicState Before, string Text)> findings =
@@ -85,7 +99,7 @@ internal sealed class UndoPlanner(string name, string cluster, TopicLineage line
         KeptPoint since = findings[0].Before.Kept;
         bool hasLost = lost.Any(static one => one.IsEarly)
             || lowered.Exists(step => LostTo(step).Any())
-            || (successor is null && lowered.Exists(static step => step.After.Limits.IsCompacted && !step.Before.Limits.IsCompacted));
+            || (restore is null && lowered.Exists(static step => step.After.Limits.IsCompacted && !step.Before.Limits.IsCompacted));
         TopicLimits earlier = new EarlierLimits([.. own.Where(state => state.Kept.Round >= since.Round)], defaults: null).Limits;
         if (!hasLost && (last != lineage.Present || earlier == last.Limits))
         {
@@ -106,7 +120,7 @@ internal sealed class UndoPlanner(string name, string cluster, TopicLineage line
     }
 
     /// <summary>A restore copies all saved records of the topics that follow its source, and those of the source from some point on.</summary>
-    private bool IsBackIn(TopicState? successor, Deletion deletion) =>
+    private bool IsBack(RestoreMark? restore, Deletion deletion) =>
         lineage.IsFollower(deletion.Before.Topic.Id)
-        || successor?.Copies.GetValueOrDefault(deletion.Partition)?.Start <= deletion.Offsets.Start;
+        || (restore is not null && deletion.After.Kept.Round > (restore.Point ?? restore.Since ?? 0));
 }

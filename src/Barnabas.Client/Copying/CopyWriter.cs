@@ -62,10 +62,11 @@ internal sealed class CopyWriter(ClusterClient cluster)
     {
         ClusterView view = await cluster.RefreshAsync(cancellation).ConfigureAwait(false);
         int[] brokers = [.. view.Brokers.Keys.Order()];
-        bool?[] answers = await Task.WhenAll(brokers.Select(broker => TakesCopiesAsync(broker, cancellation))).ConfigureAwait(false);
+        double?[] answers = await Task.WhenAll(brokers.Select(broker => CopyRateAsync(broker, cancellation))).ConfigureAwait(false);
         return new CopySupport(
-            Lacking: [.. brokers.Where((_, index) => answers[index] == false)],
-            Unreachable: [.. brokers.Where((_, index) => answers[index] is null)]);
+            Lacking: [.. brokers.Where((_, index) => answers[index] == 0)],
+            Unreachable: [.. brokers.Where((_, index) => answers[index] is null)],
+            Quota: answers.Min() ?? double.PositiveInfinity);
     }
 
     private static CopyResult ResultOf(KafkaException failure) => new(failure.Code, -1, failure.Message);
@@ -160,13 +161,14 @@ internal sealed class CopyWriter(ClusterClient cluster)
         }
     }
 
-    private async Task<bool?> TakesCopiesAsync(int broker, CancellationToken cancellation)
+    /// <summary>The bytes a second that a broker takes from this client: 0 if it takes no copies, and null if it does not respond.</summary>
+    private async Task<double?> CopyRateAsync(int broker, CancellationToken cancellation)
     {
         try
         {
             using var answer = await cluster
                 .AskAsync<ApiVersionsResponse>(broker, ApiKey.ApiVersions, Question, cancellation, FirstApiVersionsWithTags).ConfigureAwait(false);
-            return CopyEnvelope.HasSupportField(answer.Response.UnknownTaggedFields);
+            return CopyEnvelope.QuotaIn(answer.Response.UnknownTaggedFields) ?? 0;
         }
         catch (KafkaException failure) when (failure.IsRetriable)
         {

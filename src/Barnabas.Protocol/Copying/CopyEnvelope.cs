@@ -17,6 +17,9 @@ internal static class CopyEnvelope
     /// <summary>The expected end of a request without batches that asks where the log ends.</summary>
     public const long AnyEnd = -1;
 
+    /// <summary>The client id of a restore. No quota applies to it if its user may change the quotas.</summary>
+    public const string RestoreClientId = "barnabas-restore";
+
     private const int SettingIdOffset = 12;
     private const int SupportTag = ExtensionTags.CopySupport;
 
@@ -54,7 +57,21 @@ internal static class CopyEnvelope
     public static bool IsFiller(RecordBatchHeader control) => control.MaxTimestamp < 0;
 
     /// <summary>The tagged field of an ApiVersions request that asks whether the broker takes copies, and of the response that says so.</summary>
-    public static List<RawTaggedField> SupportField() => [new RawTaggedField(SupportTag, default)];
+    /// <param name="quota">In a response, the bytes a second that the client may produce.</param>
+    public static List<RawTaggedField> SupportField(double? quota = null)
+    {
+        byte[] data = new byte[sizeof(double)];
+        BinaryPrimitives.WriteDoubleBigEndian(data, quota ?? 0);
+        return [new RawTaggedField(SupportTag, data.AsMemory(0, quota is null ? 0 : data.Length))];
+    }
+
+    /// <summary>The quota in a response: infinite without one, and null if the broker takes no copies.</summary>
+    public static double? QuotaIn(List<RawTaggedField>? fields) => fields?.Find(static field => field.Tag == SupportTag) switch
+    {
+        { Tag: SupportTag, Data: { Length: >= sizeof(double) } data } => BinaryPrimitives.ReadDoubleBigEndian(data.Span),
+        { Tag: SupportTag } => double.PositiveInfinity,
+        _ => null,
+    };
 
     public static bool HasSupportField(List<RawTaggedField>? fields) => fields?.Exists(static field => field.Tag == SupportTag) == true;
 }

@@ -41,6 +41,9 @@ internal sealed class Connection
     /// </summary>
     public bool HasDefaults { get; init; }
 
+    /// <summary>The client id of the admin client, whatever the properties say; null to follow them.</summary>
+    public string? ClientId { get; init; }
+
     /// <summary>How long a command without defaults waits for a <see cref="LateBroker"/>; null for the client's timeout.</summary>
     public Func<ParseResult, long?> WaitMs { get; init; } = static _ => null;
 
@@ -179,7 +182,7 @@ internal sealed class Connection
 
         if (HasDefaults)
         {
-            properties.TryAdd("client.id", "barnabas");
+            properties["client.id"] = ClientId ?? properties.GetValueOrDefault("client.id", "barnabas");
         }
 
         Name(properties, parsed);

@@ -52,27 +52,10 @@ internal static class Flags
     public static Option<double?> RealNumber(string name, string valueName, string description) => NumberOf<double>(name, valueName, description);
 
     /// <summary>A word that needs no flag, such as a topic's name.</summary>
-    public static Argument<string> Word(string name, string description)
-    {
-        var word = new Argument<string>(name) { Description = description };
-        word.Validators.Add(static result =>
-        {
-            // The parser takes an unknown flag for the word.
-            if (result.Tokens is [{ Value: ['-', '-', ..] }])
-            {
-                result.AddError("A name cannot begin with two dashes.");
-            }
-        });
-        return word;
-    }
+    public static Argument<string> Word(string name, string description) => WordOf<string>(name, description);
 
-    /// <summary>A <see cref="Word"/> that a flag can replace. Its value is null if it is missing.</summary>
-    public static Argument<string> OptionalWord(string name, string description)
-    {
-        Argument<string> word = Word(name, description);
-        word.Arity = ArgumentArity.ZeroOrOne;
-        return word;
-    }
+    /// <summary>Any number of such words.</summary>
+    public static Argument<string[]> Words(string name, string description) => WordOf<string[]>(name, description);
 
     /// <summary>Gives the flag a second name.</summary>
     public static Option<T> Or<T>(this Option<T> flag, string alias)
@@ -116,5 +99,19 @@ internal static class Flags
 
         result.AddError($"{name} is '{text}', which is not a {(typeof(T) == typeof(double) ? "number" : "whole number")} within range.");
         return null;
+    }
+
+    private static Argument<T> WordOf<T>(string name, string description)
+    {
+        var word = new Argument<T>(name) { Description = description };
+        word.Validators.Add(static result =>
+        {
+            // The parser takes an unknown flag for the word.
+            if (result.Tokens.Any(static token => token.Value is ['-', '-', ..]))
+            {
+                result.AddError("A name cannot begin with two dashes.");
+            }
+        });
+        return word;
     }
 }

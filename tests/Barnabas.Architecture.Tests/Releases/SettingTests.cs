@@ -47,10 +47,11 @@ public sealed class SettingTests
         path,
         .. command.Arguments.Select((argument, index) => $"{path} argument {index + 1}: {Values(argument.Arity)}"),
 
-        // An argument that has become optional still takes all that it took.
+        // An argument that has become optional or repeatable still takes all that it took.
         .. from one in command.Arguments.Index()
-           where one.Item.Arity.Equals(ArgumentArity.ZeroOrOne)
-           select $"{path} argument {one.Index + 1}: {Values(ArgumentArity.ExactlyOne)}",
+           from narrower in new[] { ArgumentArity.ExactlyOne, ArgumentArity.ZeroOrOne }
+           where one.Item.Arity.MinimumNumberOfValues == 0 && !one.Item.Arity.Equals(narrower)
+           select $"{path} argument {one.Index + 1}: {Values(narrower)}",
         .. from option in command.Options
            from name in option.Aliases.Prepend(option.Name)
            select $"{path} {name}: {Values(option.Arity)}{(option.Required ? ", required" : "")}",

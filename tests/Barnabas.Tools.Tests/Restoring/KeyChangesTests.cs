@@ -195,6 +195,28 @@ public sealed class KeyChangesTests
         Assert.Equal("0 a=good", Revert(await FindAsync(TimeCut.At([1, 1]), TimeCut.At([2, 2]))));
     }
 
+    [Theory]
+    [InlineData(0, false, "")]
+    [InlineData(0, true, "0 a=null")]
+    [InlineData(1, false, "")]
+    [InlineData(1, true, "0 a=null")]
+    public async Task A_key_that_the_period_has_deleted_does_not_get_its_earlier_value(int partition, bool isWrittenAgain, string appended)
+    {
+        Append("a", "personal");
+        Append("a", null, partition: partition);
+        if (isWrittenAgain)
+        {
+            Append("a", "bad");
+        }
+
+        var ranges = KeyChanges.FindAsync(() => _log.ToAsyncEnumerable(), TimeCut.At([1, 1]), TimeCut.At([3, 3]), long.MaxValue, keepsTombstones: true);
+        KeyChanges changes = Assert.Single(await ranges.ToListAsync());
+
+        Assert.Equal([KeyFate.Erased], changes.Fates.Select(static one => one.Fate).Distinct());
+        Assert.Equal(isWrittenAgain ? 1 : 0, changes.ErasedAgain);
+        Assert.Equal(appended, Revert(changes));
+    }
+
     private static string Text(KeyedRecord record) =>
         $"{Encoding.UTF8.GetString(record.Key)}={(record.Value is null ? "null" : Encoding.UTF8.GetString(record.Value))}";
 

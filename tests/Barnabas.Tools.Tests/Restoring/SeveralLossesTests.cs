@@ -86,7 +86,7 @@ public sealed partial class SeveralLossesTests
     }
 
     [Fact]
-    public async Task A_deleted_topic_is_named_if_no_saved_record_shows_whether_it_was_restored()
+    public async Task A_deleted_topic_comes_back_although_its_successor_has_no_record_at_its_offsets()
     {
         await using var site = await LostCluster.StartAsync(1, ("barnabas.remote.storage.backup.interval.ms", "600000"));
         await site.WriteAsync(Orders, "a0", "a1");
@@ -95,10 +95,10 @@ public sealed partial class SeveralLossesTests
         await site.WriteAsync(Orders, "b0", "b1", "b2");
         await site.DeleteRecordsAsync(3);
 
-        string[] copy = Assert.Single(CommandsIn((await site.UndoAsync()).Succeeded().Error));
-        await RunAsync(copy);
+        (await site.UndoAsync()).Succeeded();
 
-        Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(new TopicPartition(copy[Array.IndexOf(copy, "--as") + 1], 0)));
+        Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(Orders));
+        Assert.Equal(5, await site.EndAsync(Orders));
     }
 
     [Fact]
@@ -112,8 +112,8 @@ public sealed partial class SeveralLossesTests
         (await site.Kafka.Admin.DeleteTopicsAsync([prices.Topic])).EnsureSuccess();
         await site.UntilGoneAsync(prices.Topic);
 
-        Assert.Contains("no argument 'prices'", (await site.UndoAsync(topic: "orders prices")).Failed().Error);
-        (await site.UndoAsync(topic: "--topic orders --topic prices")).Succeeded();
+        (await site.UndoAsync(topic: "orders prices")).Succeeded();
+        Assert.Contains("nothing to undo: prices", (await site.UndoAsync(topic: "--topic orders --topic prices")).Succeeded().Out);
 
         Assert.Equal([(0, "a0")], await site.ReadAsync(Orders));
         Assert.Equal([(0, "p0")], await site.ReadAsync(prices));

@@ -3,7 +3,6 @@ using Barnabas.Client;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Records;
-using Barnabas.Testing;
 using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.Tests.Restoring;
@@ -122,26 +121,42 @@ public sealed class UndoPageTests
     [Fact]
     public async Task A_subject_was_deleted()
     {
-        await using var kafka = await KafkaCluster.StartAsync();
+        await using var site = await LostCluster.StartAsync(1);
         using var folder = new TemporaryDirectory();
         string file = Path.Combine(folder.Path, "order.avsc");
-        await File.WriteAllTextAsync(file, """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""");
-        string[] steps = StepsOf("An ACL or a subject", count: 3);
-        await SchemasAsync(steps[2]);
-        string id = (await SchemasAsync("schemas list orders-value")).Split('\t')[1];
-        await SchemasAsync("schemas delete orders-value");
+        string step = $"{StepsOf("An ACL or a subject", count: 1)[0]} --schema-registry {site.Kafka.SchemaRegistryUrl}";
+        await SchemasAsync("level", "--set", "NONE");
+        await RegisterAsync("long");
+        await RegisterAsync("string");
+        string versions = await SchemasAsync("list");
+        await site.NextPointAsync();
+        await SchemasAsync("delete");
+        await SchemasAsync("delete", "--permanent", "--yes");
 
-        Assert.Equal(id, (await SchemasAsync(steps[0])).Split('\t')[1]);
-        await File.WriteAllTextAsync(file, await SchemasAsync(steps[1].Split(" > ")[0].Replace("7", id)));
-        await SchemasAsync(steps[2]);
+        Assert.Contains("add --yes", (await RunAsync(site, step)).Failed().Error);
+        (await RunAsync(site, $"{step} --yes")).Succeeded();
 
-        Assert.Equal(id, (await SchemasAsync("schemas list orders-value")).Split('\t')[1]);
+        Assert.Equal(versions, await SchemasAsync("list"));
+        Assert.Equal(["NONE", "READWRITE"], [(await SchemasAsync("level")).Trim(), (await SchemasAsync("mode")).Trim()]);
+        Assert.Contains("nothing to undo", (await RunAsync(site, step)).Succeeded().Out);
 
-        async Task<string> SchemasAsync(string command)
+        // A producer registers the subject again, and takes the number 1.
+        await SchemasAsync("delete");
+        await SchemasAsync("delete", "--permanent", "--yes");
+        await RegisterAsync("int");
+        await site.NextPointAsync();
+        Assert.Contains("Id 1 comes back as a soft-deleted version", (await RunAsync(site, $"{step} --yes")).Succeeded().Out);
+        Assert.Contains("long", (await OurTool.RunAsync("schemas", ["get", "--id", "1", "--url", site.Kafka.SchemaRegistryUrl])).Succeeded().Out);
+        Assert.Contains("int", await SchemasAsync("get"));
+
+        async Task RegisterAsync(string type)
         {
-            var words = command.Split(' ').Skip(1).Select(word => word == "order.avsc" ? file : word);
-            return (await OurTool.RunAsync("schemas", [.. words, "--url", kafka.SchemaRegistryUrl])).Succeeded().Out;
+            await File.WriteAllTextAsync(file, $$"""{"type":"record","name":"Order","fields":[{"name":"id","type":"{{type}}"}]}""");
+            await SchemasAsync("register", "--file", file);
         }
+
+        async Task<string> SchemasAsync(string verb, params string[] flags) =>
+            (await OurTool.RunAsync("schemas", [verb, "orders-value", .. flags, "--url", site.Kafka.SchemaRegistryUrl])).Succeeded().Out;
     }
 
     [Fact]
@@ -191,8 +206,8 @@ public sealed class UndoPageTests
 
         Assert.Contains("member", (await RunAsync(site, steps[0].Replace("pricing", "billing"))).Succeeded().Out);
         string preview = (await RunAsync(site, $"{steps[1]} --dry-run")).Succeeded().Out;
-        Assert.Matches(@"(?s)earlier value: 2\s.*later value: 1\s.*already: 1\s", preview);
-        (await RunAsync(site, $"{steps[1]} --yes")).Succeeded();
+        Assert.Matches(@"(?s)earlier value: 1\s.*later value: 1\s.*already: 1\s.*stay deleted: 1\s.*--undo-tombstones", preview);
+        (await RunAsync(site, $"{steps[1]} --undo-tombstones --yes")).Succeeded();
         Assert.Contains("There is nothing to revert", (await RunAsync(site, steps[1])).Succeeded().Out);
         await shop.WorkAsync();
         await shop.StopAsync();

@@ -62,6 +62,24 @@ public sealed class UndoPermissionTests
         Assert.Equal(id, site.Kafka.Broker.Image.Topics.Find("orders")!.Id);
     }
 
+    [Fact]
+    public async Task A_quota_stops_the_undo_of_a_team_before_any_change_and_does_not_apply_to_an_administrator()
+    {
+        TestUser team = Owner.Reads("orders", "billing");
+        TestUser administrator = new TestUser("operator").May(AclOperation.All, AclResourceType.Topic, "orders").Reads("orders", "billing")
+            .May(AclOperation.AlterConfigs, AclResourceType.Cluster, "kafka-cluster");
+        await using var site = await StartAsync(team, administrator);
+        await site.DeleteRecordsAsync(before: 1);
+        (await RunAsync(site, administrator, "configs", "--alter", "--user-defaults", "--add-config", "producer_byte_rate=1")).Succeeded();
+        await Poll.UntilAsync("the quota", LostCluster.Bound, () => !site.Kafka.Broker.Image.ClientQuotas.Entities.IsEmpty);
+
+        ToolResult refused = (await UndoAsync(site, team)).Failed();
+        (await UndoAsync(site, administrator)).Succeeded();
+
+        Assert.Contains("Nothing has changed. Under your quota", refused.Error);
+        Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(Orders));
+    }
+
     private static async Task<LostCluster> StartAsync(params TestUser[] users)
     {
         LostCluster site = await LostCluster.StartAsync(users, ("barnabas.remote.storage.backup.interval.ms", "1000"));
@@ -72,12 +90,14 @@ public sealed class UndoPermissionTests
         return site;
     }
 
-    private static async Task<ToolResult> UndoAsync(LostCluster site, TestUser user)
+    private static Task<ToolResult> UndoAsync(LostCluster site, TestUser user) =>
+        RunAsync(site, user, "undo", "orders", "--yes", "--config", site.WriteConfiguration(1));
+
+    private static async Task<ToolResult> RunAsync(LostCluster site, TestUser user, string tool, params string[] words)
     {
         using var directory = new TemporaryDirectory();
         string login = Path.Combine(directory.Path, "login");
         await File.WriteAllLinesAsync(login, site.Kafka.ClientProperties(user.Name).Select(static pair => $"{pair.Key}={pair.Value}"));
-        string[] cluster = ["--bootstrap-server", site.Kafka.BootstrapServers, "--command-config", login];
-        return await OurTool.RunAsync("undo", ["orders", "--yes", "--config", site.WriteConfiguration(1), .. cluster]);
+        return await OurTool.RunAsync(tool, [.. words, "--bootstrap-server", site.Kafka.BootstrapServers, "--command-config", login]);
     }
 }

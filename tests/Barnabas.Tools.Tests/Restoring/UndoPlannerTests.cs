@@ -7,7 +7,7 @@ namespace Barnabas.Tools.Tests.Restoring;
 
 /// <summary>
 /// A history is a list of states such as "A:0-9:30:held=A": the topic, its offsets, its retention in days, and any mark. The points
-/// are numbered from 1, and are a minute apart. The state of a flawed point ends with "?".
+/// are numbered from 1, and are a minute apart. The state of a flawed point ends with "?", and that of an earlier release with "!".
 /// </summary>
 public sealed class UndoPlannerTests
 {
@@ -48,16 +48,23 @@ public sealed class UndoPlannerTests
     [InlineData("A:5-5:7:held=A B:0-0:-1:filling=A B:3-9:7", "B:3-9:7", "AB", "")]
     [InlineData("A:0-5:7 A:5-5:7:held=A B:0-9:7", "B:0-9:7", "AB", "")]
     [InlineData("A:5-5:7:held=A B:0-9:7", "B:9-9:7", "AB", "Restore B since 2")]
-    [InlineData("A:0-5:7 B:0-1:7 B:1-1:7:held=A C:0-6:7", null, "BC", "Restore C since 4")]
+    [InlineData("A:0-5:7 B:0-1:7 B:1-1:7:held=A C:0-6:7", null, "AC", "Restore C since 4")]
     [InlineData("A:0-5:7 B:0-5:7", "C:0-5:7", "AB BC", "")]
     [InlineData("A:0-5:7 B:0-1:7", "C:0-1:7", "BC", "Restore A since 1 (passed over)")]
     [InlineData("A:0-5:7 B:0-1:7", "C:0-5:7", "AC", "Copy B since 2 (passed over)")]
-    [InlineData("A:0-5:7 A:5-9:7", "B:5-9:7", "AB", "Copy A since 1 (passed over)")]
-    [InlineData("A:0-5:7 A:0-9:7", "B:0-5:7", "AB", "Copy A since 2 (passed over)")]
+    [InlineData("A:0-5:7 A:5-9:7", "B:5-9:7", "AB+2", "Copy A since 1 (passed over)")]
+    [InlineData("A:0-5:7 A:0-9:7", "B:0-5:7", "AB=1", "Copy A since 2 (passed over)")]
     [InlineData("A:0-9:7 B:0-5:7?", "B:0-9:7", "AB", "")]
     [InlineData("A:0-9:7 B:0-0:7? B:0-5:7? B:0-9:7", "B:0-12:7", "AB", "")]
     [InlineData("A:0-9:7 B:0-5:7? B:0-9:7?", null, "AB", "Restore B since 3")]
-    [InlineData("A:0-5:7 A:0-9:7 B:0-2:7? B:0-5:7", "B:0-12:7", "AB", "Copy A since 2 (passed over)")]
+    [InlineData("A:0-5:7 A:0-9:7 B:0-2:7? B:0-5:7", "B:0-12:7", "AB=1", "Copy A since 2 (passed over)")]
+    [InlineData("A:0-5:7 A:0-9:7", "B:0-12:7", "AB=1", "Copy A since 2 (passed over)")]
+    [InlineData("A:0-9:7 A:0-9:7", "B:0-12:7", "AB=1", "")]
+    [InlineData("A:0-9:7", "B:0-4:7", "AB", "Copy A since 1 (passed over)")]
+    [InlineData("A:0-5:7", "B:0-5:7", "XB", "Restore A since 1 (passed over)")]
+    [InlineData("A:0-5:7! B:0-9:7", "B:0-9:7", "", "Restore A since 1 (passed over)")]
+    [InlineData("A:0-5:7:held=A! B:0-9:7!", "B:0-9:7", "", "Restore A since 77 (passed over)")]
+    [InlineData("A:0-5:7!", null, "", "Restore A since 1")]
     public void A_restore_is_not_repeated_and_hides_nothing(string history, string? present, string links, string expected) =>
         Assert.Equal(expected, Losses(history, present, links, ageMs: 0));
 
@@ -109,16 +116,27 @@ public sealed class UndoPlannerTests
     [InlineData("copying:backup/c~point.3/tUhPDcXgTYqq51kyxS8Cjg")]
     public void A_mark_keeps_its_text(string value) => Assert.Equal(value, $"{RestoreMark.Parse(value)}");
 
-    /// <summary>A link such as "AB" says that B is the result of restoring A.</summary>
+    /// <summary>A link such as "AB" says that B was restored from A; "AB+2" from point 2 on, and "AB=2" from that point alone.</summary>
     private static string Losses(string history, string? present, string links, long ageMs)
     {
-        TopicState[] states = StatesOf(history);
-        var lineage = new TopicLineage(states, present is null ? null : StateOf(present, states.Length + 1));
+        List<TopicState> states = [.. StatesOf(history)];
         foreach (string link in links.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
-            lineage.Link(lineage.StatesOf(IdOf(link[0]))[^1], lineage.StatesOf(IdOf(link[1]))[^1]);
+            if (!states.Exists(state => state.Topic.Id == IdOf(link[1])))
+            {
+                states.Add(StateOf(present!, states.Count + 1));
+            }
+
+            var origin = new RestoreMark("cluster", IdOf(link[0]))
+            {
+                Since = link is [_, _, '+', var since] ? since - '0' : null,
+                Point = link is [_, _, '=', var point] ? point - '0' : null,
+            };
+            states = states.ConvertAll(
+                state => state.Topic.Id == IdOf(link[1]) ? state with { Topic = state.Topic with { Origin = $"{origin}" } } : state);
         }
 
+        var lineage = new TopicLineage(states, present is null ? null : StateOf(present, states.Count + 1));
         if (lineage.Unfinished?.Mark is { } mark)
         {
             return $"Finish {LetterOf(mark)}";
@@ -145,7 +163,7 @@ public sealed class UndoPlannerTests
 
     private static TopicState StateOf(string text, long round)
     {
-        string[] parts = text.TrimEnd('?').Split(':');
+        string[] parts = text.TrimEnd('?', '!').Split(':');
         long[] offsets = [.. parts[1].Split('-').Select(long.Parse)];
         Dictionary<string, string> settings = new() { ["retention.ms"] = $"{Math.Max(-1, long.Parse(parts[2]) * Day)}" };
         if (parts is [_, _, _, var mark])
@@ -157,7 +175,7 @@ public sealed class UndoPlannerTests
         PointGrade grade = text.EndsWith('?') ? PointGrade.Flawed : PointGrade.Consistent;
         var kept = new KeptPoint("", KeptFor.History, round, Began + (round * 60_000), 0, []) { Grade = grade };
         Dictionary<int, LogCopy> copies = new() { [0] = new LogCopy(0, offsets[0], offsets[0], offsets[1]) };
-        return new TopicState(kept, topic, TopicLimits.Of(topic, defaults: null), copies);
+        return new TopicState(kept, topic, TopicLimits.Of(topic, defaults: null), copies) { LacksOrigins = text.EndsWith('!') };
     }
 
     private static Guid IdOf(char letter) => new(letter, 0, 0, new byte[8]);

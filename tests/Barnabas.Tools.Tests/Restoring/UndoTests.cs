@@ -152,6 +152,31 @@ public sealed class UndoTests
     }
 
     [Fact]
+    public async Task A_group_returns_to_its_offsets_through_several_restores()
+    {
+        await using var site = await LostCluster.StartAsync(1, EverySecond);
+        await site.WriteAsync(Orders, "a0", "a1");
+        await site.CommitAsync(1);
+        await site.NextPointAsync();
+        long inFirst = await UndoPageTests.NextMillisecondAsync();
+        await site.DeleteOrdersAsync();
+        await site.WriteAsync(Orders, "b0", "b1");
+        await site.CommitAsync(1);
+        await site.NextPointAsync();
+        long inSecond = await UndoPageTests.NextMillisecondAsync();
+        (await site.UndoAsync()).Succeeded();
+        await site.NextPointAsync();
+        await site.CommitAsync(4);
+        await site.DeleteRecordsAsync(before: 4);
+        (await site.UndoAsync()).Succeeded();
+
+        (await site.UndoAsync($"--since {inSecond} --yes", "--group billing")).Succeeded();
+        Assert.Equal(3, await site.CommittedAsync());
+        (await site.UndoAsync($"--since {inFirst} --yes", "--group billing")).Succeeded();
+        Assert.Equal(1, await site.CommittedAsync());
+    }
+
+    [Fact]
     public async Task A_deleted_topic_comes_back_once_and_json_has_only_the_result()
     {
         await using var site = await LostCluster.StartAsync(1);

@@ -38,6 +38,9 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, int samples, long 
         };
     }
 
+    public double? ProduceLimitOf(ConnectionContext connection, string? clientId) =>
+        _produced.Find(image().ClientQuotas, connection.Principal.Name, clientId)?.Limit;
+
     /// <summary>Counts produced bytes, and returns the client's delay.</summary>
     public int RecordProduced(Quota quota, long bytes) => Record(_produced, quota, quota.Limit, bytes);
 

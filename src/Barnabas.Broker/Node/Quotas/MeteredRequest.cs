@@ -8,6 +8,7 @@ namespace Barnabas.Broker.Quotas;
 internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext connection, TimeProvider time)
 {
     private long _arrivedAt;
+    private int _bytes;
     private long _busyTicks;
     private int _delayAtArrivalMs;
     private bool _isExempt;
@@ -24,21 +25,30 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
     /// <summary>How long a consumer stays above its quota; until then it gets no records, on any of its connections.</summary>
     public int FetchDelayMs => FetchQuota is { } quota && !_isExempt ? quotas.RecordFetched(quota, 0) : 0;
 
-    /// <summary>For requests from other brokers, once they are authorized.</summary>
+    /// <summary>For requests from other brokers and from an administrator's restore, once they are authorized.</summary>
     public void Exempt() => _isExempt = true;
 
-    /// <summary>A producer is paused now and not with the response, because its next requests would be read while this one waits for replicas.</summary>
+    /// <summary>The bytes a second that this client may produce; null if there is no limit.</summary>
+    public double? ProduceLimitOf(string? clientId) => _isExempt ? null : quotas.ProduceLimitOf(connection, clientId);
+
     public void OnArrived(int bytes)
     {
         _arrivedAt = time.GetTimestamp();
-        if (ProduceQuota is { } quota && (_delayAtArrivalMs = quotas.RecordProduced(quota, bytes)) > 0)
+        _bytes = bytes;
+    }
+
+    /// <summary>
+    /// The handler has responded or started waiting. Waiting costs no thread, so it does not count. A producer is paused now and not
+    /// with the response, because its next requests would be read while this one waits for replicas.
+    /// </summary>
+    public void OnHandled()
+    {
+        CountSince(_arrivedAt);
+        if (ProduceQuota is { } quota && !_isExempt && (_delayAtArrivalMs = quotas.RecordProduced(quota, _bytes)) > 0)
         {
             quotas.Pause(connection, _delayAtArrivalMs);
         }
     }
-
-    /// <summary>The handler has responded or started waiting. Waiting costs no thread, so it does not count.</summary>
-    public void OnHandled() => CountSince(_arrivedAt);
 
     /// <summary>Wraps work for another thread, so that its time is counted too.</summary>
     public Func<T> Timed<T>(Func<T> work) => () =>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Requests;
@@ -21,6 +22,12 @@ internal abstract class ApiHandler<TRequest, TResponse> : IApiHandler
         if (context.Authorizer is not null && Authorize(context, request) is { } refusal)
         {
             return new(refusal);
+        }
+
+        // Producers wait during a restore. A user who may change the quotas gains nothing else from this.
+        if (context is { Quotas: { } quotas, ClientId: CopyEnvelope.RestoreClientId } && context.Has(Right.AlterClusterConfigs))
+        {
+            quotas.Exempt();
         }
 
         var answer = MayWaitForDisk(context, request) ? OffloadAnswerAsync(context, request) : AnswerAsync(context, request);

@@ -73,7 +73,7 @@ internal sealed class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, ApiVer
         // A cluster that may still return to ZooKeeper keeps no copies.
         if (CopyEnvelope.HasSupportField(request.UnknownTaggedFields) && current.Features.Migration is MigrationState.None or MigrationState.Final)
         {
-            response.UnknownTaggedFields = CopyEnvelope.SupportField();
+            response.UnknownTaggedFields = CopyEnvelope.SupportField(context.Quotas?.ProduceLimitOf(context.ClientId));
         }
 
         if (_kraftVersion() is > 0 and var level)

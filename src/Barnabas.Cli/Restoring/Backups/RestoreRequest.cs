@@ -37,6 +37,9 @@ internal sealed record RestoreRequest(BrokerConfiguration Node, string? ClusterI
     /// <summary>Whether to go on although packs are missing.</summary>
     public bool AcceptsLoss { get; init; }
 
+    /// <summary>Whether to go on although a quota makes the topic's producers wait for long.</summary>
+    public bool AcceptsThrottling { get; init; }
+
     public bool IsForced { get; init; }
 
     public bool IsDryRun { get; init; }

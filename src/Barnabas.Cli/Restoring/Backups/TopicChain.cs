@@ -86,8 +86,6 @@ internal sealed class TopicChain
     /// <summary>By how much the offsets of a part rise.</summary>
     public long ShiftOf(int part, int partition) => _before[part].EndOf(partition);
 
-    public TopicChain Without(Guid id) => new([.. Parts.Where(part => part.Topic.Id != id)]);
-
     /// <summary>A group continues where it was in the last part that it has read from.</summary>
     public async Task<TopicGroups> ReadGroupsAsync()
     {

@@ -179,13 +179,6 @@ internal sealed class TopicCopy
         }
     }
 
-    /// <summary>Whether a batch or a marker of any transaction lies within the ranges, which are indexed by their partitions.</summary>
-    public ValueTask<bool> HasTransactionsInAsync(IReadOnlyList<PartitionReport> ranges) => ReadAsync().AnyAsync(
-        batch => batch.Attributes.IsTransactional
-            && ranges.ElementAtOrDefault(batch.Partition) is { } range
-            && Math.Max(batch.Start, range.Start) < Math.Min(batch.End, range.End),
-        _cancellation);
-
     /// <summary>Names each transaction by its partition and its first offset.</summary>
     private async Task<HashSet<(int, long)>> FindAbortedAsync()
     {

@@ -9,6 +9,12 @@ internal sealed record TopicState(KeptPoint Kept, SavedTopic Topic, TopicLimits 
 {
     public RestoreMark? Mark => RestoreMark.Of(Topic);
 
+    /// <summary>The restore that has filled the topic, if a point has recorded one.</summary>
+    public RestoreMark? Origin => RestoreMark.Parse(Topic.Origin)?.ForFilling;
+
+    /// <summary>Whether the point is from a release that recorded no origins.</summary>
+    public bool LacksOrigins { get; init; }
+
     /// <summary>Whether a restore was still filling the topic.</summary>
     public bool IsIncomplete => Mark is { IsHold: false };
 
@@ -128,7 +134,10 @@ internal sealed record TopicHistory(PointHistory Points, IReadOnlyList<TopicStat
         var copies = point.Logs.Where(log => log.TopicId == topic?.Id).ToDictionary(static log => log.Partition, static log => log.Copy);
         TopicState? state = topic is null || copies.Count == 0
             ? null
-            : new TopicState(kept, topic, TopicLimits.Of(topic, point.Cluster.DefaultRetention), copies);
+            : new TopicState(kept, topic, TopicLimits.Of(topic, point.Cluster.DefaultRetention), copies)
+            {
+                LacksOrigins = !point.Cluster.HasOrigins,
+            };
         return new Reading(kept.Round, state, Error: null);
     }
 
