@@ -1,4 +1,5 @@
 using Barnabas.Network.Sasl.Jaas;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Kubernetes;
@@ -79,7 +80,7 @@ internal sealed class PodFiles(string root = "")
     /// <summary>The password of each user, which may be empty. The names with two dots are the kubelet's.</summary>
     public Dictionary<string, string> ReadPasswords() => new DirectoryInfo(UsersDirectory).EnumerateFiles()
         .Where(static file => !file.Name.StartsWith("..", StringComparison.Ordinal))
-        .ToDictionary(static file => file.Name, static file => File.ReadAllText(file.FullName).TrimEnd('\r', '\n'));
+        .ToDictionary(static file => file.Name, static file => Read(file.FullName, $"The file is {file.FullName}.").TrimEnd('\r', '\n'));
 
     /// <summary>A Secret that was made from a file often ends in a line break.</summary>
     public string PasswordOf(string user)
@@ -118,7 +119,7 @@ internal sealed class PodFiles(string root = "")
     {
         try
         {
-            return File.ReadAllText(path);
+            return TextFile.Read(path);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -32,7 +32,7 @@ internal sealed class PreStopTool : Tool
     internal override async Task<int> RunAsync(Invocation run)
     {
         run.Require(Wait);
-        var limit = TimeSpan.FromMilliseconds(Quantities.Milliseconds(run, Wait)!.Value);
+        var limit = TimeSpan.FromMilliseconds(Units.Milliseconds(run, Wait)!.Value);
         var hook = new HookRun(run);
         Release release = hook.Files.ReadRelease();
         int id = release.IdOf(PodFiles.PodName);

@@ -5,6 +5,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
 using Barnabas.Operations.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
 using static Barnabas.Metadata.Balancing.SettingChanges;
@@ -168,7 +169,7 @@ internal sealed class Resizing(BalanceWork work, Release release)
         if (cluster.Partitions.Values.FirstOrDefault(p => (p.Target ?? p.Replicas).Length > staying) is { } wide)
         {
             throw new ToolException(
-                $"{wide.Name} has more replicas than the {BalanceText.Count(staying, "broker")} that would stay, so nothing was changed. "
+                $"{wide.Name} has more replicas than the {Wording.Count(staying, "broker")} that would stay, so nothing was changed. "
                 + "Add brokers in an upgrade of their own, or lower the replication factor with 'barnabas topics --alter "
                 + "--replication-factor'.");
         }
@@ -303,7 +304,7 @@ internal sealed class Resizing(BalanceWork work, Release release)
         int before = ReplicasBefore(cluster.Settings);
         while (rules.Raises(cluster, before) is { Count: > 0 } factors)
         {
-            Tell($"Adding replicas to {BalanceText.Count(factors.Count, "topic")}.");
+            Tell($"Adding replicas to {Wording.Count(factors.Count, "topic")}.");
             await MoveAsync(Goals.Of(cluster) with { UpTo = Goal.Factor, Factors = factors }).ConfigureAwait(false);
             cluster = await work.ReadAsync().ConfigureAwait(false);
         }

@@ -3,7 +3,6 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
-using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -34,12 +33,12 @@ internal sealed class ClusterStatusTool(ClusterTool cluster) : LocalClusterTool(
     internal override Task<int> RunAsync(Invocation run)
     {
         bool isLocal = run.Has(DirectoryOption) || (!Parent.Options.Any(run.Has) && LocalCluster.Find(DirectoryOf(run)) is not null);
-        return isLocal ? base.RunAsync(run) : StatusRun.RunAsync(run, Parent.ForStatus(run), Quantities.Milliseconds(run, Wait));
+        return isLocal ? base.RunAsync(run) : StatusRun.RunAsync(run, Parent.ForStatus(run), Units.Milliseconds(run, Wait));
     }
 
     protected override async Task<int> RunHereAsync(Invocation run)
     {
-        long? waitMs = Quantities.Milliseconds(run, Wait);
+        long? waitMs = Units.Milliseconds(run, Wait);
         var local = Find(run);
         var running = local.Running;
         ClusterStatus? status = null;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Cli.Restoring.Backups;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -69,7 +70,7 @@ internal sealed class CutDecision(string timeFlag, bool isStart)
 
     private static string[] Explain(TimeCut cut, long keys) =>
     [
-        $"It is unknown whether writes to {RestoreWords.Count(keys, "key")} came before or after {RestoreWords.Time(cut.TimeMs)}.",
+        $"It is unknown whether writes to {Wording.Count(keys, "key")} came before or after {RestoreWords.Time(cut.TimeMs)}.",
         cut.HasMisleadingTimestamps
             ? "The timestamps around that time are not the times of writing, as with a stream processor or a wrong clock."
             : "Their timestamps are earlier, but no broker can confirm them, and a stream processor passes on those of its input.",

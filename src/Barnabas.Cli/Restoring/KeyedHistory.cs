@@ -4,6 +4,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Records;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Records;
 using Barnabas.Tools.Running;
 
@@ -32,7 +33,7 @@ internal sealed class KeyedHistory(
     public async IAsyncEnumerable<KeyedRecord> ReadAllAsync()
     {
         _gaps = new OffsetGaps(partitions.Length);
-        using (var progress = new RestoreProgress(run, static offsets => RestoreWords.Count(offsets, "offset")))
+        using (var progress = new RestoreProgress(run, static offsets => Wording.Count(offsets, "offset")))
         {
             await foreach (var (partition, batch) in copy.ReadCommittedAsync(progress.Show, _gaps.Skip).ConfigureAwait(false))
             {

@@ -2,7 +2,7 @@ using Barnabas.Broker.Backups;
 using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Protocol.Copying;
 using Barnabas.Tools.Running;
-using static Barnabas.Cli.Restoring.Backups.RestoreWords;
+using static Barnabas.Protocol.Diagnostics.Wording;
 
 namespace Barnabas.Cli.Restoring;
 

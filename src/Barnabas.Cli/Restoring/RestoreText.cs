@@ -1,8 +1,10 @@
 using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 using static Barnabas.Cli.Restoring.Backups.RestoreWords;
+using static Barnabas.Protocol.Diagnostics.Wording;
 
 namespace Barnabas.Cli.Restoring;
 
@@ -53,7 +55,7 @@ internal static class RestoreText
         string age = plan.BackedUpAtMs < 0 ? "unknown" : $"{Math.Max(0, plan.MadeAtMs - plan.BackedUpAtMs) / 1000} s";
         results.Tell(
             $"Age: {age}. The backup of cluster {plan.OldClusterId} is from {Time(plan.BackedUpAtMs)}.",
-            $"Size: {BalanceText.Size(check.BackupBytes)} with the history, and {BalanceText.Size(check.TieredBytes)} of tiered segments.",
+            $"Size: {Wording.Size(check.BackupBytes)} with the history, and {Wording.Size(check.TieredBytes)} of tiered segments.",
             Summary(plan));
         results.Tell(plan.Report.Warnings);
     }

@@ -7,6 +7,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Operations.Topics;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Layout;
 using Barnabas.Storage.Tiering.Stores;
@@ -148,7 +149,7 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
             return;
         }
 
-        await flags.Confirmation.RequireAsync(run, $"overwrites {RestoreWords.Count(count, "key")} of {topicName}").ConfigureAwait(false);
+        await flags.Confirmation.RequireAsync(run, $"overwrites {Wording.Count(count, "key")} of {topicName}").ConfigureAwait(false);
         await using var producer = new KafkaProducer<byte[]?, byte[]?>(await ProducerOptionsAsync().ConfigureAwait(false));
         try
         {
@@ -202,7 +203,7 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
     /// <summary>After the end of the backup, the markers of transactions look like removed records.</summary>
     private static string[] DoubtOf(long keys, bool isAfterBackup) =>
     [
-        $"The backup may lack the last correct value of {RestoreWords.Count(keys, "key")}.",
+        $"The backup may lack the last correct value of {Wording.Count(keys, "key")}.",
         isAfterBackup
             ? "The backup does not reach that time yet. Try again after the next restore point, usually in a minute."
             : "Compaction has removed records that were written around that time.",

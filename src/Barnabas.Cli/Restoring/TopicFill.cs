@@ -15,7 +15,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.OwnMessages;
 using Barnabas.Protocol.Records;
 using Barnabas.Tools.Running;
-using static Barnabas.Cli.Restoring.Backups.RestoreWords;
+using static Barnabas.Protocol.Diagnostics.Wording;
 
 namespace Barnabas.Cli.Restoring;
 

@@ -6,6 +6,7 @@ using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 using static Barnabas.Cli.Restoring.Backups.RestoreWords;
+using static Barnabas.Protocol.Diagnostics.Wording;
 
 namespace Barnabas.Cli.Restoring;
 

@@ -7,6 +7,7 @@ using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.OwnMessages;
 using Barnabas.Tools.Running;
@@ -172,7 +173,7 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
         }
 
         // Only a download finds wrong bytes, and the brokers' records must not be deleted before.
-        using (var progress = new RestoreProgress(site.Run, static offsets => RestoreWords.Count(offsets, "offset")))
+        using (var progress = new RestoreProgress(site.Run, static offsets => Wording.Count(offsets, "offset")))
         {
             await chain.ReadCommittedAsync(progress.Show).LongCountAsync(Cancellation).ConfigureAwait(false);
         }

@@ -2,7 +2,7 @@ using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
-using static Barnabas.Cli.Restoring.Backups.RestoreWords;
+using static Barnabas.Protocol.Diagnostics.Wording;
 
 namespace Barnabas.Cli.Restoring;
 

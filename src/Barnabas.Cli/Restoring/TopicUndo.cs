@@ -1,6 +1,7 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Tools.Presenting;
@@ -176,7 +177,7 @@ internal sealed class TopicUndo(RestoreSite site, LossChoice choice)
 
         RecoveryPreview.Show(Run, chain, present, site.Request.IsDryRun);
         Run.Results.Tell(
-            $"The backup has about {BalanceText.Size(chain.Parts.Sum(static part => part.Bytes))} to copy.",
+            $"The backup has about {Wording.Size(chain.Parts.Sum(static part => part.Bytes))} to copy.",
             $"Afterwards {Name} {earlier.Retention}, except that a limit stays lifted if it would delete restored records.");
         TopicGroups groups = await chain.ReadGroupsAsync().ConfigureAwait(false);
         if (site.Request.IsDryRun)

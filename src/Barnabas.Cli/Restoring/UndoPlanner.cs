@@ -1,6 +1,7 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Cli.Restoring.Backups;
 using static Barnabas.Cli.Restoring.Backups.RestoreWords;
+using static Barnabas.Protocol.Diagnostics.Wording;
 
 namespace Barnabas.Cli.Restoring;
 

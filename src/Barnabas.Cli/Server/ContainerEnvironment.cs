@@ -1,5 +1,6 @@
 using System.Collections;
 using Barnabas.Broker.Configuration;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Java;
 
 namespace Barnabas.Cli.Server;
@@ -79,13 +80,13 @@ internal static class ContainerEnvironment
     {
         try
         {
-            return JavaText.Trim(File.ReadAllText(path));
+            return JavaText.Trim(TextFile.Read(path));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // Such a variable is often given the password itself by mistake.
             throw new ConfigurationException(variable.EndsWith("_CREDENTIALS", StringComparison.Ordinal)
-                ? $"{variable} must name a file in /etc/kafka/secrets that holds the password: mount it, readable for the container's user."
+                ? $"{variable} must name a file in /etc/kafka/secrets that holds the password: mount it, readable for the container's user and in UTF-8."
                 : $"{variable} leads to {path}, which cannot be read ({failure.Message.TrimEnd('.')}): mount it, readable for the container's user.");
         }
     }

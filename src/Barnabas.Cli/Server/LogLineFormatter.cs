@@ -8,7 +8,7 @@ namespace Barnabas.Cli.Server;
 
 /// <summary>
 /// Writes <c>[2026-01-31 08:15:00,250] WARN message (logger)</c>, the format of Kafka's own log, so that tools for that log can read this one. An
-/// exception follows on lines of its own. Thread-safe.
+/// exception follows on lines of its own. A time that is not UTC has its offset, because the commands take it as UTC otherwise. Thread-safe.
 /// </summary>
 internal sealed class LogLineFormatter(TimeProvider time) : ConsoleFormatter(FormatName)
 {
@@ -16,7 +16,8 @@ internal sealed class LogLineFormatter(TimeProvider time) : ConsoleFormatter(For
 
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
-        string now = time.GetLocalNow().ToString("yyyy-MM-dd HH:mm:ss,fff", CultureInfo.InvariantCulture);
+        DateTimeOffset local = time.GetLocalNow();
+        string now = local.ToString(local.Offset == TimeSpan.Zero ? "yyyy-MM-dd HH:mm:ss,fff" : "yyyy-MM-dd HH:mm:ss,fffzzz", CultureInfo.InvariantCulture);
         textWriter.Write($"[{now}] {NameOf(logEntry.LogLevel)} {logEntry.Formatter(logEntry.State, logEntry.Exception)} ({logEntry.Category})\n");
         if (logEntry.Exception is { } exception)
         {

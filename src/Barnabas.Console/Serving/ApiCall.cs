@@ -5,6 +5,7 @@ using Barnabas.Broker.Changes;
 using Barnabas.Client.Administration;
 using Barnabas.Memory;
 using Barnabas.Operations.Status;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.Sessions;
@@ -49,8 +50,7 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
         using var body = new MemoryStream();
         await http.Request.Body.CopyToAsync(body, HttpTransfer.PieceBytes, http.RequestAborted);
         ReadOnlySpan<byte> json = body.GetBuffer().AsSpan(0, (int)body.Length);
-        ReadOnlySpan<byte> byteOrderMark = "\uFEFF"u8;
-        return JsonSerializer.Deserialize(json.StartsWith(byteOrderMark) ? json[byteOrderMark.Length..] : json, ApiJson.Of<T>(ApiJson.Strict))
+        return JsonSerializer.Deserialize(TextFile.WithoutMark(json), ApiJson.Of<T>(ApiJson.Strict))
             ?? throw new Refusal("The body must not be null.");
     }
 

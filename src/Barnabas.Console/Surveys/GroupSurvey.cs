@@ -172,7 +172,7 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         }
 
         string[] others = [.. assigned.Except(offsets.Topics.Select(static topic => topic.Name))];
-        foreach (string name in others.Where(name => findTopic(name) is not null))
+        foreach (string name in others.Where(name => GroupPosition.ExpectsCommits(name) && findTopic(name) is not null))
         {
             offsets.Topics.Add(new() { Name = name });
         }

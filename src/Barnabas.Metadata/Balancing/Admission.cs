@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Diagnostics;
+
 namespace Barnabas.Metadata.Balancing;
 
 /// <summary>Decides which further steps the cluster can bear. Pure, and owned by one round.</summary>
@@ -103,7 +105,7 @@ internal sealed class Admission
     {
         // Rounded up, so that the message stays the same while the rate wavers.
         long needed = 2L << (int)long.Log2(traffic * (_round.Throttle / Rate));
-        return $"is written faster than it could be copied. It needs a throttle of {BalanceText.Size(needed)}/s";
+        return $"is written faster than it could be copied. It needs a throttle of {Wording.Size(needed)}/s";
     }
 
     /// <summary>Writes may have risen since a move was admitted, so one that has stopped gaining is checked again.</summary>

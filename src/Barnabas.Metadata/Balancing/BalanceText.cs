@@ -1,4 +1,4 @@
-using System.Globalization;
+using static Barnabas.Protocol.Diagnostics.Wording;
 
 namespace Barnabas.Metadata.Balancing;
 
@@ -9,8 +9,6 @@ internal static class BalanceText
     public const string NoWayBack = "cannot be moved back before its old replicas are in sync";
     public const string MovesGoOn =
         "The moves in progress go on, with their throttles. Run the command again to finish, or 'barnabas balance --cancel'.";
-
-    private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
     public static string Reason(Goal goal) => goal switch
     {
@@ -23,14 +21,6 @@ internal static class BalanceText
         Goal.Replicas => "to spread the replicas",
         _ => "to spread the leaders",
     };
-
-    public static string Size(long bytes)
-    {
-        int unit = (int)long.Log2(Math.Max(bytes, 1)) / 10;
-        return string.Create(CultureInfo.InvariantCulture, $"{bytes / Math.Pow(1024, unit):0.#} {Units[unit]}");
-    }
-
-    public static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
     public static string Hidden(int partitions) =>
         $"{Count(partitions, "partition")} cannot be checked or moved without the right to describe all topics";
@@ -66,7 +56,7 @@ internal static class BalanceText
         string copies = Count(plan.Moves.Sum(static move => move.Copies.Length), "replica");
         yield return plan.Moves.Count == 0
             ? "Nothing to move."
-            : $"Copies {copies} ({Size(plan.Bytes)}) in {Duration(plan.BusiestBytes / throttle)} at {Size(throttle)}/s.";
+            : $"Copies {copies} ({Size(plan.Bytes)}) in {Estimate(plan.BusiestBytes / throttle)} at {Size(throttle)}/s.";
     }
 
     /// <summary>The first few, because one cause may concern thousands of partitions.</summary>
@@ -77,10 +67,5 @@ internal static class BalanceText
         return remarks.Count > Shown ? lines.Append($"And {remarks.Count - Shown} more.") : lines;
     }
 
-    private static string Duration(long seconds) => seconds switch
-    {
-        < 60 => "less than a minute",
-        < 3600 => $"about {seconds / 60} min",
-        _ => $"about {seconds / 3600} h {seconds / 60 % 60} min",
-    };
+    private static string Estimate(long seconds) => seconds < 60 ? "less than a minute" : $"about {Duration(seconds)}";
 }

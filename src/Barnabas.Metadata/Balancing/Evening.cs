@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Diagnostics;
+
 namespace Barnabas.Metadata.Balancing;
 
 /// <summary>
@@ -46,7 +48,7 @@ internal sealed class Evening(Layout layout, Goals goals)
         select new Remark(
             null,
             $"{volume.Path} of broker {volume.Host.Id} stays fuller than the others: its replicas are too large "
-            + $"(up to {BalanceText.Size(largest.Bytes)}), bound to its rack, excluded, or have just moved");
+            + $"(up to {Wording.Size(largest.Bytes)}), bound to its rack, excluded, or have just moved");
 
     /// <summary>
     /// A fair move goes from a broker with more than its share of the topic to one with less. A thrifty one takes neither

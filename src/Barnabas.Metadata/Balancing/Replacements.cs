@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Diagnostics;
+
 namespace Barnabas.Metadata.Balancing;
 
 /// <summary>
@@ -201,7 +203,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         int further = layout.Hosts.Count(host => host.IsOpen && (p.Allows(host, -1) || HasOtherDisk(host)));
         if (p.Sites.Except(leaving).Count() + further < factor)
         {
-            return $"needs {BalanceText.Count(factor, "broker")}, and no further one is running"
+            return $"needs {Wording.Count(factor, "broker")}, and no further one is running"
                 + $"{(p.Partition.Topic.IsTiered ? " with tiered storage" : "")} and not cordoned."
                 + " Add one, or choose a lower replication factor";
         }
@@ -209,7 +211,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         // The loop logs each new text, so this one leaves out the size, which changes.
         return goal == Goal.Heal
             ? $"is not healed, because that would fill a disk to more than {Volume.MaxPercent} %. Add a broker, or make room"
-            : $"needs {BalanceText.Size(p.Needed)}, and no broker that could take it has that much room. "
+            : $"needs {Wording.Size(p.Needed)}, and no broker that could take it has that much room. "
                 + "Add a broker, or make room";
 
         bool HasOtherDisk(Host host) => leaving.Exists(site => site.Host == host) && !p.Partition.Offline.Contains(host.Id);

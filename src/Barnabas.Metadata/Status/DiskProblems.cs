@@ -1,4 +1,4 @@
-using Barnabas.Metadata.Balancing;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Metadata.Status;
 
@@ -29,7 +29,7 @@ internal static class DiskProblems
         return ProblemKind.DiskNearlyFull.Of($"The disk of {path} on node {node} is nearly full.", MakeRoom) with
         {
             Nodes = [node],
-            Details = [$"{BalanceText.Size(free)} of {BalanceText.Size(total)} are free."],
+            Details = [$"{Wording.Size(free)} of {Wording.Size(total)} are free."],
         };
     }
 
@@ -43,12 +43,12 @@ internal static class DiskProblems
         }
 
         Problem problem = ProblemKind.StraysLarge.Of(
-            $"Stray directories take {BalanceText.Size(bytes)} of the {BalanceText.Size(total)} of {path} on node {node}.",
+            $"Stray directories take {Wording.Size(bytes)} of the {Wording.Size(total)} of {path} on node {node}.",
             "Delete those that expire, and those of topics that you have deleted or moved. Any other may be the only copy of its "
             + "records: see docs/operate/salvage.md. The node needs no restart.");
         var details = from stray in strays
                       orderby stray.Bytes descending, stray.Path
-                      select $"{stray.Path} has {BalanceText.Size(stray.Bytes)}, and {(stray.Expires ? "expires" : "stays until you delete it")}.";
+                      select $"{stray.Path} has {Wording.Size(stray.Bytes)}, and {(stray.Expires ? "expires" : "stays until you delete it")}.";
         return problem with { Nodes = [node], Details = [.. details.Take(Problem.MaxDetails)] };
     }
 }

@@ -1,3 +1,5 @@
+using Barnabas.Protocol.Diagnostics;
+
 namespace Barnabas.Metadata.Status;
 
 /// <summary>Finds the partitions that lack a leader or replicas, and traces each missing replica to its cause. Pure.</summary>
@@ -62,7 +64,7 @@ internal sealed class PartitionDiagnosis
             return null;
         }
 
-        string text = $"{StatusWords.Counted(found.Length, "partition")} {(found.Length == 1 ? "is" : "are")} {state}.";
+        string text = $"{Wording.Count(found.Length, "partition")} {(found.Length == 1 ? "is" : "are")} {state}.";
         ThrottleFact? throttle = found.SelectMany(static one => one.Throttles).FirstOrDefault();
         return kind.Of(text, throttle is null ? fix(found[0].Id) : $"{throttle.Text} {throttle.Fix}") with
         {

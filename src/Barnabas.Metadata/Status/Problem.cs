@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.OwnMessages;
 
 namespace Barnabas.Metadata.Status;
@@ -46,7 +47,7 @@ internal sealed record Problem(string Code, bool IsCritical, string Text, string
                 [] => null,
                 [{ Index: < 0 }, ..] => StatusWords.Listed(Topics),
                 { Count: <= StatusWords.MaxNames } => StatusWords.Listed(Partitions.Select(static id => $"{id}")),
-                _ => $"{StatusWords.Counted(Partitions.Count, "partition")} of {StatusWords.Listed(Topics)}",
+                _ => $"{Wording.Count(Partitions.Count, "partition")} of {StatusWords.Listed(Topics)}",
             };
             return string.Join("; ", new[] { nodes, partitions }.OfType<string>());
         }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Metadata.Status;
 
@@ -19,10 +20,7 @@ internal static class StatusWords
 
     /// <summary>Such as "node 2", or "nodes 2 and 3".</summary>
     public static string Named(string noun, IReadOnlyCollection<int> ids) =>
-        $"{noun}{(ids.Count == 1 ? "" : "s")} {Listed(ids.Order().Select(static id => $"{id}"))}";
-
-    public static string Counted(long count, string noun) =>
-        string.Create(CultureInfo.InvariantCulture, $"{count:N0} {noun}{(count == 1 ? "" : "s")}");
+        $"{Wording.Plural(ids.Count, noun)} {Listed(ids.Order().Select(static id => $"{id}"))}";
 
     public static string Time(long unixMs) =>
         DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);

@@ -56,7 +56,7 @@ internal sealed partial class ConfigProviders(Func<string, string?> textOf)
         return type[(type.LastIndexOf('.') + 1)..] switch
         {
             "FileConfigProvider" => JavaProperties.Parse(SmallFile.Read(Allowed(prefix, path))).GetValueOrDefault(name) ?? throw new SettingException($"{path} has no key {name}: add it"),
-            "DirectoryConfigProvider" => SmallFile.TextOf(SmallFile.Read(Allowed(prefix, Path.Join(path, name)))),
+            "DirectoryConfigProvider" => TextFile.Decode(SmallFile.Read(Allowed(prefix, Path.Join(path, name)))),
             "EnvVarConfigProvider" => Variable(prefix, name),
             _ => throw new SettingException($"{prefix}.class is '{type}': set it to FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider of org.apache.kafka.common.config.provider"),
         };

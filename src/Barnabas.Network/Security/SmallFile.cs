@@ -17,11 +17,4 @@ internal static class SmallFile
         <= MaxBytes => File.ReadAllBytes(path),
         _ => throw new IOException($"it is larger than {MaxBytes >> 20} MiB"),
     };
-
-    /// <summary>UTF-8, unless a byte order mark says otherwise.</summary>
-    public static string TextOf(byte[] bytes)
-    {
-        using var reader = new StreamReader(new MemoryStream(bytes), detectEncodingFromByteOrderMarks: true);
-        return reader.ReadToEnd();
-    }
 }

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Text;
 using Barnabas.Operations.Records;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Wire;
 
@@ -156,7 +157,7 @@ internal sealed class RecordPart(RecordView view, TopicSchemas schemas, bool isK
             }
         }
 
-        body = body.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body;
+        body = TextFile.WithoutMark(body);
         _jsonStart = body.Length < Bytes.Length && JsonEscapes.IsContainer(body) ? Bytes.Length - body.Length : 0;
         return this;
     }

@@ -12,8 +12,10 @@ internal sealed record ImportOptions(string Topic)
 
     public bool? KeepsTimestamps { get; init; }
 
-    /// <summary>Whether text is sent as it is, whatever schema the topic or the record has.</summary>
+    /// <summary>Whether text is sent as it is, unless <see cref="KeyType"/> or <see cref="ValueType"/> names its schema.</summary>
     public bool IsRaw { get; init; }
+
+    public bool IsAllRaw => IsRaw && KeyType is null && ValueType is null;
 
     /// <summary>Whether exact bytes are sent without comparing them with the text beside them.</summary>
     public bool PrefersBytes { get; init; }

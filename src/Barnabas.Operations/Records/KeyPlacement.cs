@@ -53,7 +53,7 @@ internal sealed class KeyPlacement(
         _ => ByMurmur2.Partition(input),
     };
 
-    /// <exception cref="FormatException">Several hashes count, and the key's records do not decide between them.</exception>
+    /// <exception cref="FormatException">Several hashes may be the topic's, and the key's records do not decide between them.</exception>
     public Places Place(byte[] key, bool isTombstone)
     {
         var hashes = KeyHashes.Of(key);
@@ -113,6 +113,13 @@ internal sealed class KeyPlacement(
                 + $"That puts this key into partition {string.Join(" or ", choices)}. Choose with {options.HashChoice}.");
         }
 
+        if (held is [] && !isTombstone && PartitionsOf(key, evidence.Possible).Any(other => other != usual))
+        {
+            throw new FormatException(
+                $"the newest keys of {Topic} fit {string.Join(" or ", evidence.Possible.Select(WithClients))}, but are too few to rule "
+                + $"out chance, and murmur2 puts this key into another partition. Choose with {options.HashChoice}.");
+        }
+
         int partition = choices[0];
         int[] others = [.. found.Of(key).Where(one => one.HasValue && one.Partition != partition).Select(static one => one.Partition)];
         if (partition == usual)
@@ -161,12 +168,10 @@ internal sealed class KeyPlacement(
         {
             warn($"Keys are hashed with {WithClients(only)}, like the newest keys of {Topic}. {Otherwise}");
         }
-        else if (evidence.Counting is [] && !evidence.FittingAll.Contains(KeyHashing.Murmur2))
+        else if (evidence is { Counting: [], Possible: [] } && !evidence.FittingAll.Contains(KeyHashing.Murmur2))
         {
-            string reason = evidence.Possible is []
-                ? "No known hash explains where they are."
-                : $"They fit {string.Join(" or ", evidence.Possible.Select(WithClients))}, but are too few to rule out chance.";
-            warn($"Keys are hashed with murmur2, which does not fit some of the newest keys of {Topic}. {reason} {Otherwise}");
+            warn($"Keys are hashed with murmur2, which does not fit some of the newest keys of {Topic}. "
+                + $"No known hash explains where they are. {Otherwise}");
         }
     }
 

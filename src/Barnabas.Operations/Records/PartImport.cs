@@ -18,8 +18,6 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     private readonly SampledPart[] _sample = options.Sample.PartsOf(isKey);
     private readonly bool _seemsEncoded = options.Sample.PartsOf(isKey).Any(static part => part.TryFrame(out _));
     private SchemaCodec? _forPrefix, _forHeader;
-    private SubjectUse? _subjectUse;
-    private bool? _takesText;
     private bool _isPlain, _mayLackSchema;
 
     /// <summary>Receives the name of the schema each time that text is encoded.</summary>
@@ -51,24 +49,8 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     /// <summary>Whether the topic has a subject, but the newest parts are plain, and the user has not decided.</summary>
     private bool IsSubjectInDoubt => !options.RequiresRegistry && _chosenType is null && schemas?.Latest is not null && NamesSchemas == false;
 
-    private SubjectUse Use => _subjectUse ??= JudgeUse();
-
-    private bool IsSubjectUnused => IsSubjectInDoubt && Use == SubjectUse.Unused;
-
-    private string UnusedSubject => field ??= $"{schemas!.Subject} is not used, because the topic's {_name}s name no schema. "
-        + "Text is sent as it is. To encode it, add --schema-registry.";
-
-    private string UsedSubject => field ??= $"The newest {_name}s of {options.Topic} name no schema, but are too few to overrule "
-        + $"{schemas!.Subject}, so text is encoded. {RawAdvice}";
-
     /// <summary>Whether the topic has no subject, and both kinds of records, such as one of dead letters.</summary>
     private bool IsMixed => _chosenType is null && schemas?.Latest is null && Format is { Types: not [], HasPlain: true };
-
-    /// <summary>Whether a mixed topic's readers are used to plain records.</summary>
-    private bool TakesText => _takesText ??= IsMixed && options.Sample.History?.Tally(isKey) is { IsMostlyPlain: true };
-
-    private string MixedTopic => field ??= $"Some {_name}s of {options.Topic} have a schema, but at least as many have none, so text is "
-        + $"sent as it is. To encode it, name the type with {options.TypeChoice(_name)}.";
 
     /// <summary>Whether there is a schema for text that names none.</summary>
     private bool HasSchema => _chosenType is not null || schemas?.Latest is not null || Format.Types is not [];
@@ -78,8 +60,8 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
 
     /// <summary>Whether text has to be JSON, so that it cannot be blank.</summary>
     /// <exception cref="FormatException">The schema is unknown.</exception>
-    public bool NeedsJson() => Explaining(() => !options.IsRaw && schemas is { Outage: null } && !IsSubjectUnused && HasSchema
-        && !TakesText && CodecFor(label: null, options.SchemaIdInHeader) is { } codec && !TakesStrings(codec));
+    public bool NeedsJson() => Explaining(() => !options.IsRaw && schemas is { Outage: null } && HasSchema
+        && CodecFor(label: null, options.SchemaIdInHeader) is { } codec && !TakesStrings(codec));
 
     /// <inheritdoc cref="TypeChoice.MessageFor"/>
     public string? MessageFor(ParsedSchema schema) => schemas is null ? null : Explaining(() => Choice.MessageFor(schema));
@@ -174,9 +156,10 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             return BySchema(part, text, headers);
         }
 
-        if (IsSubjectInDoubt)
+        if (IsSubjectInDoubt && (part.IsJson || !TryFrame(text, headers, out _)))
         {
-            return AmongPlain(part, text, headers);
+            throw new FormatException($"the newest {_name}s of {options.Topic} name no schema, although {schemas!.Subject} exists. "
+                + $"To encode the text, add {options.TypeChoice(_name)} {schemas.Subject}. {RawAdvice}");
         }
 
         if (!HasSchema)
@@ -186,72 +169,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
         }
 
         // A topic with both kinds of records takes copies of both.
-        if (isExported && IsMixed)
-        {
-            return text;
-        }
-
-        if (TakesText)
-        {
-            warn(MixedTopic);
-            return text;
-        }
-
-        return BySchema(part, text, headers);
-    }
-
-    private byte[] AmongPlain(in ExportPart part, byte[] text, Headers headers)
-    {
-        if (Use == SubjectUse.Unused)
-        {
-            warn(UnusedSubject);
-            return text;
-        }
-
-        if (!part.IsJson && TryFrame(text, headers, out _))
-        {
-            return BySchema(part, text, headers);
-        }
-
-        if (Use == SubjectUse.Unclear)
-        {
-            throw new FormatException($"the newest {_name}s of {options.Topic} name no schema, and the older ones do not show whether "
-                + $"{schemas!.Subject} is still in use. To encode the text, add {options.TypeChoice(_name)} {schemas.Subject}. {RawAdvice}");
-        }
-
-        warn(UsedSubject);
-        return BySchema(part, text, headers);
-    }
-
-    /// <summary>However many older parts are encoded, the readers of a long plain end may no longer parse a schema's prefix.</summary>
-    private SubjectUse JudgeUse()
-    {
-        TopicHistory? history = options.Sample.History;
-        SubjectUse use = history?.Tally(isKey)?.Judge(IsDescribed()) ?? SubjectUse.Unclear;
-        return use == SubjectUse.Used && history!.CountPlainEnd(isKey) >= FormatTally.Odds ? SubjectUse.Unclear : use;
-    }
-
-    /// <summary>Whether the subject describes the newest plain parts as they are, which only a JSON Schema can.</summary>
-    private bool IsDescribed()
-    {
-        try
-        {
-            if (schemas!.CodecFor(label: null, prefersGuid: false) is not { Schema.Type: SchemaType.Json } codec)
-            {
-                return false;
-            }
-
-            foreach (SampledPart plain in _sample.Where(static part => !part.IsCut))
-            {
-                codec.Encode(Quoted(plain.Bytes, codec), [], isKey);
-            }
-
-            return true;
-        }
-        catch (Exception e) when (e is FormatException or InvalidSchemaException)
-        {
-            return false;
-        }
+        return isExported && IsMixed ? text : BySchema(part, text, headers);
     }
 
     /// <summary>Without a registry's confirmation, the look of the newest records justifies only a warning.</summary>
@@ -302,7 +220,7 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
                 + $"Remove {_name}Base64 to send the text in {_name}, or add --prefer-base64 to send the bytes.");
         }
 
-        if (!options.IsRaw && schemas?.Latest is not null && !IsSubjectUnused)
+        if (!options.IsRaw && schemas?.Latest is not null)
         {
             CheckSubject(bytes, headers);
         }

@@ -24,9 +24,11 @@ internal sealed class RecordImport
     {
         _options = options;
         _hasRegistry = registry is not null;
-        _keys = new PartImport(isKey: true, options, SchemasOf("key"), Warn) { OnEncoded = NoteSchema };
-        _values = new PartImport(isKey: false, options, SchemasOf("value"), Warn) { OnEncoded = NoteSchema };
+        _keys = new PartImport(isKey: true, For(options.KeyType), SchemasOf("key"), Warn) { OnEncoded = NoteSchema };
+        _values = new PartImport(isKey: false, For(options.ValueType), SchemasOf("value"), Warn) { OnEncoded = NoteSchema };
         _headers = new PartImport(isKey: false, options with { Sample = TopicSample.None, ValueType = null }, schemas: null, Warn);
+
+        ImportOptions For(string? type) => type is null ? options : options with { IsRaw = false };
 
         TargetSchemas? SchemasOf(string part) => registry is null
             ? null
@@ -50,7 +52,7 @@ internal sealed class RecordImport
     public Action<string>? OnSchema { get; init; }
 
     /// <summary>Whether the checks may ask the registry, or search the topic.</summary>
-    public bool MayBlock => (_hasRegistry && !_options.IsRaw) || Placement.MayBlock;
+    public bool MayBlock => (_hasRegistry && !_options.IsAllRaw) || Placement.MayBlock;
 
     public KeyPlacement Placement => field ??= new KeyPlacement(
         _options, _options.Sample.JudgeHashes(), key => _options.Sample.History?.Search(key) ?? new KeyPlaces(), PartitionCount, Warn);

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Numerics;
 using System.Text;
 using System.Text.Json;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Schemas.Wire;
 
 namespace Barnabas.Operations.Records;
@@ -38,14 +39,14 @@ internal static class TextForms
 
                 // The downloads of 0.5.0 do not say which encoding the user had chosen.
                 "Text" => Encoding.GetEncodings().Concat(CodePagesEncodingProvider.Instance.GetEncodings())
-                    .Any(known => known.GetEncoding().GetString(bytes).TrimStart('\ufeff') == text.TrimStart('\ufeff')),
+                    .Any(known => TextFile.WithoutMark(known.GetEncoding().GetString(bytes)) == TextFile.WithoutMark(text)),
                 _ => AreSameJson(shown, bytes.AsSpan(prefix)),
             };
     }
 
     public static bool AreSameJson(ReadOnlySpan<byte> shown, ReadOnlySpan<byte> stored)
     {
-        stored = stored.StartsWith(Encoding.UTF8.Preamble) ? stored[Encoding.UTF8.Preamble.Length..] : stored;
+        stored = TextFile.WithoutMark(stored);
         try
         {
             return JsonElement.DeepEquals(

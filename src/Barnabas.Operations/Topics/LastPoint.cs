@@ -2,7 +2,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
-using Barnabas.Metadata.Status;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.OwnMessages;
 
@@ -69,14 +69,6 @@ internal sealed record LastPoint(string Topic, IReadOnlyList<long> Ends, PointRe
         return query;
     }
 
-    /// <summary>Rounds down, because it is a promise.</summary>
-    private static string Duration(long ms) => TimeSpan.FromMilliseconds(Math.Min(ms, 36_500 * TimeSpan.MillisecondsPerDay)) switch
-    {
-        { TotalDays: >= 2 } time => StatusWords.Counted(time.Days, "day"),
-        { TotalHours: >= 2 } time => StatusWords.Counted((long)time.TotalHours, "hour"),
-        var time => StatusWords.Counted((long)time.TotalMinutes, "minute"),
-    };
-
     private string? AdviceFor(long keptMs, string keepsNothing, string flags)
     {
         // The cluster's own topics come back only with the whole cluster.
@@ -90,7 +82,7 @@ internal sealed record LastPoint(string Topic, IReadOnlyList<long> Ends, PointRe
             return $"{keepsNothing}, so this cannot be undone.";
         }
 
-        string within = keptMs > 0 ? $" within {Duration(keptMs)}" : "";
+        string within = keptMs > 0 ? $" within {Wording.Duration(Math.Min(keptMs / 1000, 36_500 * TimeSpan.SecondsPerDay))}" : "";
         string command = $"run this with a broker's configuration file: barnabas undo {Topic} --config server.properties{flags}";
         if (Result.IsSaved)
         {
@@ -98,7 +90,7 @@ internal sealed record LastPoint(string Topic, IReadOnlyList<long> Ends, PointRe
         }
 
         long unsaved = Ends.Count == Result.Ends.Count ? Ends.Zip(Result.Ends, static (end, saved) => Math.Max(0, end - saved)).Sum() : 0;
-        string count = unsaved > 0 ? $" (about {StatusWords.Counted(unsaved, "record")})" : "";
+        string count = unsaved > 0 ? $" (about {Wording.Count(unsaved, "record")})" : "";
         return $"No restore point was saved first, so what was written since the last one may be lost{count}. {Result.Reason} "
             + $"To bring back the rest{within}, {command}";
     }

@@ -1,50 +1,49 @@
 using System.Text;
-using System.Text.Unicode;
 
 namespace Barnabas.Protocol.Configuration;
 
-/// <summary>Turns the bytes of a text file into text, whichever encoding its author's editor saved it in. Stateless.</summary>
+/// <summary>Turns bytes into text: UTF-8, unless a byte order mark names UTF-16 or UTF-32. Stateless.</summary>
 internal static class TextFile
 {
-    /// <summary>
-    /// A byte-order mark names the encoding (UTF-8, UTF-16 or UTF-32). Without one the text is UTF-8, except for lines that are not valid UTF-8: those are
-    /// ISO-8859-1. So one byte in another encoding, in a comment for example, does not change how the rest is read.
-    /// </summary>
+    /// <inheritdoc cref="Decode"/>
+    public static string Read(string path) => Decode(File.ReadAllBytes(path));
+
+    /// <exception cref="IOException">The bytes are not in that encoding. The message has their line, but no content.</exception>
     public static string Decode(ReadOnlySpan<byte> file)
     {
-        if (MarkedEncoding(file) is { } marked)
+        Encoding encoding = EncodingOf(file, out int start);
+        try
         {
-            return marked.GetString(file[marked.Preamble.Length..]);
+            // UTF-16 without a mark is valid UTF-8 with zeros.
+            string text = encoding.GetString(file[start..]);
+            return text.IndexOf('\0', StringComparison.Ordinal) is >= 0 and int zero ? throw Refusal(text.AsSpan(0, zero)) : text;
+        }
+        catch (DecoderFallbackException e)
+        {
+            // The exception is not passed on, because it quotes bytes that may be secret.
+            throw Refusal(Skim(file[..(start + e.Index)]));
         }
 
-        return Utf8.IsValid(file) ? Encoding.UTF8.GetString(file) : DecodeLines(file);
+        IOException Refusal(ReadOnlySpan<char> before) =>
+            new($"line {before.Count('\n') + 1} is not text in {encoding.WebName.ToUpperInvariant()}: save the file as UTF-8.");
     }
 
-    private static string DecodeLines(ReadOnlySpan<byte> file)
+    /// <summary>Replaces invalid bytes. Only for finding ASCII among them, such as PEM in a file that may be binary.</summary>
+    public static string Skim(ReadOnlySpan<byte> file) => Encoding.GetEncoding(EncodingOf(file, out int start).CodePage).GetString(file[start..]);
+
+    /// <summary>Returns an encoding that throws at invalid bytes, and where the text starts.</summary>
+    public static Encoding EncodingOf(ReadOnlySpan<byte> head, out int start)
     {
-        StringBuilder text = new(file.Length);
-        while (!file.IsEmpty)
-        {
-            int end = file.IndexOf((byte)'\n') is var found and >= 0 ? found + 1 : file.Length;
-            ReadOnlySpan<byte> line = file[..end];
-            text.Append((Utf8.IsValid(line) ? Encoding.UTF8 : Encoding.Latin1).GetString(line));
-            file = file[end..];
-        }
-
-        return text.ToString();
+        using var reader = new StreamReader(new MemoryStream(head[..Math.Min(head.Length, 4)].ToArray()));
+        _ = reader.Peek();
+        var encoding = Encoding.GetEncoding(reader.CurrentEncoding.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
+        start = head.StartsWith(encoding.Preamble) ? encoding.Preamble.Length : 0;
+        return encoding;
     }
 
-    private static Encoding? MarkedEncoding(ReadOnlySpan<byte> file)
-    {
-        // The UTF-32 mark begins with the UTF-16 mark, so it is checked first.
-        foreach (Encoding encoding in (ReadOnlySpan<Encoding>)[Encoding.UTF8, Encoding.UTF32, Encoding.Unicode, Encoding.BigEndianUnicode])
-        {
-            if (file.StartsWith(encoding.Preamble))
-            {
-                return encoding;
-            }
-        }
+    /// <summary>For JSON in a record, a request or a stored object, which is always UTF-8.</summary>
+    public static ReadOnlySpan<byte> WithoutMark(ReadOnlySpan<byte> json) => json.StartsWith("\uFEFF"u8) ? json[3..] : json;
 
-        return null;
-    }
+    /// <summary>For text that somebody else has decoded from a file.</summary>
+    public static string WithoutMark(string text) => text.TrimStart('\uFEFF');
 }

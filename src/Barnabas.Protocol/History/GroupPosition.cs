@@ -50,6 +50,9 @@ internal readonly record struct GroupPosition(LogBounds Log, long? Committed, st
 
     private long? Next => Committed > Log.Start ? Committed : Log.Start;
 
+    /// <summary>False for a changelog of Quix Streams, to which the group subscribes only to restore its state.</summary>
+    public static bool ExpectsCommits(string topic) => !topic.Contains("changelog__", StringComparison.Ordinal);
+
     /// <summary>The short names of the reasons, or null if there are none.</summary>
     public static string? NamesOf(LagReasons reasons) =>
         Join(reasons, ", ", static reason => Array.Find(Names, entry => entry.Reason == reason).Name);

@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text.Json;
 using Barnabas.Threading;
+using static Barnabas.Protocol.Diagnostics.Wording;
 
 namespace Barnabas.Memory;
 
@@ -67,9 +67,6 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
     /// <summary>The name of a use or a pool in metrics and messages.</summary>
     public static string NameOf(Enum value) =>
         value is MemoryUse.ZooKeeper ? "zookeeper" : JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
-
-    /// <summary>A number of bytes in messages.</summary>
-    public static string Size(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.###} MiB");
 
     public long LimitOf(BudgetPool pool) => _shares.LimitOf(pool);
 

@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Configuration;
 using Barnabas.Schemas.Languages.Avro;
 using Barnabas.Schemas.Languages.Json;
 using Barnabas.Schemas.Languages.Protobuf;
@@ -6,8 +7,6 @@ namespace Barnabas.Schemas.Languages;
 
 internal static class SchemaLanguages
 {
-    private const char ByteOrderMark = '\uFEFF';
-
     /// <summary>Parses a schema. It never reads a URL or a file: whatever the schema refers to must be among <paramref name="references"/>.</summary>
     /// <param name="type">The language of the schema and of its references.</param>
     /// <param name="text">The schema.</param>
@@ -16,8 +15,8 @@ internal static class SchemaLanguages
     public static ParsedSchema Parse(SchemaType type, string text, IReadOnlyList<ResolvedReference> references)
     {
         CheckSize(text, references);
-        text = text.TrimStart(ByteOrderMark);
-        references = [.. references.Select(static reference => reference with { Text = reference.Text.TrimStart(ByteOrderMark) })];
+        text = TextFile.WithoutMark(text);
+        references = [.. references.Select(static reference => reference with { Text = TextFile.WithoutMark(reference.Text) })];
         return type switch
         {
             SchemaType.Avro => AvroSchema.Parse(text, references),

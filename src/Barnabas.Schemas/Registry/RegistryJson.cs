@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Schemas.Registry;
 
@@ -31,7 +32,7 @@ internal static class RegistryJson
     /// <summary>Parses an object, all of whose strings can then be read without an exception.</summary>
     public static JsonElement ParseObject(ReadOnlySpan<byte> text)
     {
-        text = text.StartsWith("\uFEFF"u8) ? text[3..] : text;
+        text = TextFile.WithoutMark(text);
         if (!Utf8.IsValid(text))
         {
             throw new JsonException("It is not in UTF-8.");

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Schemas.Languages;
 
 namespace Barnabas.Schemas.Registry;
@@ -40,7 +41,7 @@ internal static partial class SchemaOutline
         try
         {
             return schema.Type is SchemaType.Avro or SchemaType.Json
-                ? JsonText.ParseSchema(schema.Text.TrimStart('\uFEFF'), JsonCommentHandling.Skip)
+                ? JsonText.ParseSchema(TextFile.WithoutMark(schema.Text), JsonCommentHandling.Skip)
                 : null;
         }
         catch (InvalidSchemaException)

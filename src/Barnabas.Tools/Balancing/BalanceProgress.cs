@@ -31,8 +31,8 @@ internal sealed class BalanceProgress(Invocation run) : IDisposable
             _total = Math.Max(_total, left);
             double done = 1 - ((double)left / _total);
             string bar = new string('█', (int)(done * Width)).PadRight(Width, '░');
-            string partitions = BalanceText.Count(round.PartitionsLeft, "partition");
-            run.Out.Write($"{bar} {(int)(done * 100)} %  {partitions}, {BalanceText.Size(round.BytesLeft)} to go");
+            string partitions = Wording.Count(round.PartitionsLeft, "partition");
+            run.Out.Write($"{bar} {(int)(done * 100)} %  {partitions}, {Wording.Size(round.BytesLeft)} to go");
         }
         else
         {

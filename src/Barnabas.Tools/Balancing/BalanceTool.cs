@@ -32,7 +32,7 @@ internal sealed class BalanceTool : Tool
 
     private Option<bool> Cancel { get; } = Flags.Switch("--cancel", "Takes back the balancer's moves in progress, and removes its throttles.");
 
-    private Option<string?> Throttle { get; } = Quantities.ThrottleFlag();
+    private Option<string?> Throttle { get; } = Units.ThrottleFlag();
 
     private Option<string?> Exclude { get; } = Flags.Text(
         "--exclude-topics", "pattern", "Topics that stay where they are (default: barnabas.balancer.exclude.topics).");
@@ -49,7 +49,7 @@ internal sealed class BalanceTool : Tool
             run.Refuse(Status.Name, Execute, Exclude);
         }
 
-        long? throttle = Quantities.Rate(run, Throttle);
+        long? throttle = Units.Rate(run, Throttle);
         var excluded = run.Get(Exclude) is { } pattern ? TopicSelection.Expression(Exclude.Name, pattern) : null;
         await using var work = await BalanceRun.OpenAsync(run, Connection).ConfigureAwait(false);
         var cluster = await (run.Has(Status) || run.Has(Cancel) ? work.ReadAsync() : work.MeasureAsync()).ConfigureAwait(false);
@@ -129,7 +129,7 @@ internal sealed class BalanceTool : Tool
 
         run.Results.Tell(isIdle
             ? "The balancer is not at work."
-            : $"{BalanceText.Count(listing.Rows.Count, "move")} in progress, at {BalanceText.Size(Goals.Of(cluster, throttle).Throttle)}/s.");
+            : $"{Wording.Count(listing.Rows.Count, "move")} in progress, at {Wording.Size(Goals.Of(cluster, throttle).Throttle)}/s.");
         if (cluster.Journal.OfType<CommandEntry>().Any())
         {
             run.Results.Tell("A command has not finished. If it was killed, run it again or use --cancel.");
@@ -137,7 +137,7 @@ internal sealed class BalanceTool : Tool
 
         if (cluster.Partitions.Values.Count(static partition => partition.IsMoving) - listing.Rows.Count is > 0 and var others)
         {
-            run.Results.Tell($"Somebody else is moving {BalanceText.Count(others, "partition")}.");
+            run.Results.Tell($"Somebody else is moving {Wording.Count(others, "partition")}.");
         }
     }
 }

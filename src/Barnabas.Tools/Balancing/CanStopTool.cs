@@ -29,7 +29,7 @@ internal sealed class CanStopTool : Tool
     internal override async Task<int> RunAsync(Invocation run)
     {
         int node = run.Require(Node);
-        long waitMs = Quantities.Milliseconds(run, Wait) ?? 0;
+        long waitMs = Units.Milliseconds(run, Wait) ?? 0;
         await using var work = await BalanceRun.OpenAsync(run, Connection).ConfigureAwait(false);
         while (true)
         {

@@ -28,12 +28,12 @@ internal sealed class DrainTool : Tool
 
     private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Prints the plan, and changes nothing.");
 
-    private Option<string?> Throttle { get; } = Quantities.ThrottleFlag();
+    private Option<string?> Throttle { get; } = Units.ThrottleFlag();
 
     internal override async Task<int> RunAsync(Invocation run)
     {
         int id = run.Require(Broker);
-        long? throttle = Quantities.Rate(run, Throttle);
+        long? throttle = Units.Rate(run, Throttle);
         if (run.Has(Unregister))
         {
             run.Refuse(Unregister.Name, Directory);

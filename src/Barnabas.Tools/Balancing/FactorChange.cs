@@ -1,5 +1,6 @@
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Topics;
@@ -18,7 +19,7 @@ internal static class FactorChange
             throw new UsageException($"{tool.ReplicationFactor.Name} must be at least 1, and {tool.MinIsr.Name} between 1 and that.");
         }
 
-        long? throttle = Quantities.Rate(run, tool.Throttle);
+        long? throttle = Units.Rate(run, tool.Throttle);
         var wanted = TopicSelection.Expression(tool.Topic.Name, TopicSelection.WithLiteralNames(run.Require(tool.Topic)));
         await using var work = await BalanceRun.OpenAsync(run, tool.Connection).ConfigureAwait(false);
         ClusterSnapshot cluster = await work.MeasureAsync().ConfigureAwait(false);
@@ -43,7 +44,7 @@ internal static class FactorChange
         // In this order the minimum is never above the number of replicas.
         await SetMinimumAsync(topics.FindAll(topic => MinimumOf(topic) < InheritedBy(topic))).ConfigureAwait(false);
         Round last = await work.ExecuteAsync(cluster, goals).ConfigureAwait(false);
-        run.Results.Tell($"The replication factor of {BalanceText.Count(topics.Count, "topic")} is {factor}.");
+        run.Results.Tell($"The replication factor of {Wording.Count(topics.Count, "topic")} is {factor}.");
         if (last.Cluster.Partitions.Values.FirstOrDefault(WouldRefuseWrites) is { } weak)
         {
             throw new ToolException(

@@ -35,7 +35,7 @@ internal static class PlanReport
                 broker.Rack ?? "-",
                 $"{before.Replicas} → {after.Replicas}",
                 $"{before.Leaders} → {after.Leaders}",
-                $"{BalanceText.Size(before.Bytes)} → {BalanceText.Size(after.Bytes)}",
+                $"{Wording.Size(before.Bytes)} → {Wording.Size(after.Bytes)}",
                 before.Percent is null ? "-" : $"{before.Percent} % → {after.Percent} %");
         }
 

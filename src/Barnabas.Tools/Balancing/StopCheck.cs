@@ -2,6 +2,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Tools.Balancing;
@@ -27,12 +28,12 @@ internal sealed record StopCheck(List<Remark> Errors, List<Remark> Warnings)
             int left = partition.Isr.Count(id => id != node && IsResponsive(cluster, id));
             if (left < Math.Min(minimum, replicas - 1))
             {
-                string text = $"would have {BalanceText.Count(left, "replica")} in sync, and min.insync.replicas is {minimum}";
+                string text = $"would have {Wording.Count(left, "replica")} in sync, and min.insync.replicas is {minimum}";
                 check.Errors.Add(new Remark(partition.Name, text));
             }
             else if (left < minimum)
             {
-                string text = $"refuses writes during any restart: it has {BalanceText.Count(replicas, "replica")}, and needs {minimum}";
+                string text = $"refuses writes during any restart: it has {Wording.Count(replicas, "replica")}, and needs {minimum}";
                 check.Warnings.Add(new Remark(partition.Name, text));
             }
         }
@@ -68,7 +69,7 @@ internal sealed record StopCheck(List<Remark> Errors, List<Remark> Warnings)
         int[] behind = [.. quorum.Voters.Where(voter => voter.Id != node && !Counts(voter)).Select(static voter => voter.Id)];
         if (quorum.Voters.Length <= majority)
         {
-            Warnings.Add(new Remark(null, $"A quorum of {BalanceText.Count(quorum.Voters.Length, "voter")} is down during any restart"));
+            Warnings.Add(new Remark(null, $"A quorum of {Wording.Count(quorum.Voters.Length, "voter")} is down during any restart"));
         }
         else if (quorum.Voters.Length - 1 - behind.Length < majority)
         {

@@ -1,6 +1,7 @@
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
 using Barnabas.Operations.Topics;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Presenting;
 
 namespace Barnabas.Tools.Clusters;
@@ -37,7 +38,7 @@ internal static class StatusText
         yield return $"Controller  {controller}{(status.Facts.Voters is { Count: > 0 } voters ? $" ({StatusWords.Named("voter", voters)})" : "")}";
         var partitions = status.Topics.ToLookup(static topic => InternalTopic.Is(topic.Key), static topic => topic.Value);
         string inside = partitions.Contains(true) ? $", and {partitions[true].Count()} internal with {partitions[true].Sum()}" : "";
-        yield return $"Topics      {partitions[false].Count()}, with {Counted.Of(partitions[false].Sum(), "partition")}{inside}";
+        yield return $"Topics      {partitions[false].Count()}, with {Wording.Count(partitions[false].Sum(), "partition")}{inside}";
         yield return "Backup      " + status switch
         {
             { BackupAgeMs: { } ageMs } => $"{ageMs / 1000} s old",
@@ -79,7 +80,7 @@ internal static class StatusText
 
         writer.WriteLine(status switch
         {
-            { Problems.Count: > 0 and var count } => $"{Counted.Of(count, "problem")}.",
+            { Problems.Count: > 0 and var count } => $"{Wording.Count(count, "problem")}.",
             { Unchecked.Count: > 0 } => "The cluster's health is unknown: no problem was found, but not everything could be checked.",
             _ => "No problems.",
         });

@@ -29,7 +29,7 @@ internal readonly struct JsonInput(JsonElement element, string place)
     {
         try
         {
-            using var document = JsonDocument.Parse(TextFile.Decode(File.ReadAllBytes(path)), Lenient);
+            using var document = JsonDocument.Parse(TextFile.Read(path), Lenient);
             JsonInput root = new(document.RootElement, "");
             return root.Find("version")?.Int32() is { } version and not 1 ? throw new ToolException($"Not supported version field value {version}") : read(root);
         }

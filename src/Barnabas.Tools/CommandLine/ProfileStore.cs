@@ -15,7 +15,7 @@ internal sealed class ProfileStore(Func<string, string?> variables)
         ? Directory.GetFiles(Folder, $"*{Extension}").Select(static path => Path.GetFileNameWithoutExtension(path)).Order(StringComparer.Ordinal).ToArray()
         : []);
 
-    public string? Current => Access(() => HasHome && File.Exists(CurrentFile) ? TextFile.Decode(File.ReadAllBytes(CurrentFile)).Trim() : null);
+    public string? Current => Access(() => HasHome && File.Exists(CurrentFile) ? TextFile.Read(CurrentFile).Trim() : null);
 
     private string? Home => variables("XDG_CONFIG_HOME")
         ?? (OperatingSystem.IsWindows() ? variables("APPDATA") : null)

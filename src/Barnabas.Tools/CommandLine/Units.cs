@@ -1,13 +1,20 @@
+using System.CommandLine;
 using System.Globalization;
+using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.CommandLine;
 
-/// <summary>Reads durations and sizes with the units that the console's fields take, such as 7d and 2GiB. Stateless.</summary>
+/// <summary>Reads durations and sizes in flags and settings, such as 7d and 2GiB. Stateless.</summary>
 internal static class Units
 {
+    /// <summary>Fits a <see cref="TimeSpan"/> as milliseconds.</summary>
+    private const long MaxInFlag = 100_000_000_000_000;
+
     /// <summary>Null unless the text is a number with a unit of time.</summary>
-    public static long? Milliseconds(string text) => Read(text, static unit => unit switch
+    /// <remarks>A capital M alone usually means months.</remarks>
+    public static long? Milliseconds(string text) => Read(text, unit => unit switch
     {
+        "m" when !text.Contains('M', StringComparison.Ordinal) => TimeSpan.MillisecondsPerMinute,
         "ms" or "millisecond" or "milliseconds" => 1,
         "s" or "sec" or "secs" or "second" or "seconds" => TimeSpan.MillisecondsPerSecond,
         "min" or "mins" or "minute" or "minutes" => TimeSpan.MillisecondsPerMinute,
@@ -33,16 +40,42 @@ internal static class Units
         _ => null,
     });
 
+    public static Option<string?> ThrottleFlag() => Flags.Text(
+        "--throttle", "rate", "Bytes per second that each broker copies, such as 200MB (default: barnabas.balancer.throttle, or 50MiB).");
+
+    /// <summary>A flag's size per second. A number alone is bytes.</summary>
+    public static long? Rate(Invocation run, Option<string?> flag) =>
+        ReadFlag(run, flag, "50MB", min: 1, static text =>
+            Bytes(text.Any(char.IsLetter) ? text.Replace("/s", "", StringComparison.OrdinalIgnoreCase) : $"{text}b"));
+
+    /// <summary>A flag's duration. A number alone is seconds.</summary>
+    public static long? Milliseconds(Invocation run, Option<string?> flag) =>
+        ReadFlag(run, flag, "120s or 5m", min: 0, static text => Milliseconds(text.Any(char.IsLetter) ? text : $"{text}s"));
+
     /// <summary>A setting's value as brokers take it. Its name tells what it counts. Other values stay, for the broker to judge.</summary>
     public static string Expand(string key, string value)
     {
         long? number = key.Split('.') switch
         {
+            // Here an m could mean months, and a wrong guess deletes records.
+            [.., "retention", "ms"] when value.TrimEnd().EndsWith('m') => null,
             [.., "ms"] => Milliseconds(value),
             var words when words.Contains("bytes") || words is [.., "buffer", "size"] or [.., "throttled", "rate"] => Bytes(value),
             _ => null,
         };
         return number?.ToString(CultureInfo.InvariantCulture) ?? value;
+    }
+
+    private static long? ReadFlag(Invocation run, Option<string?> flag, string example, long min, Func<string, long?> read)
+    {
+        if (run.Get(flag) is not { } text)
+        {
+            return null;
+        }
+
+        return read(text) is < MaxInFlag and long amount && amount >= min
+            ? amount
+            : throw new UsageException($"{flag.Name} is '{text}'; it is a positive amount such as {example}.");
     }
 
     private static long? Read(string text, Func<string, long?> sizeOf)

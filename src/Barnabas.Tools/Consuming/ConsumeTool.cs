@@ -265,7 +265,7 @@ internal sealed class ConsumeTool : Tool
         Dictionary<string, string> properties = new() { ["null.literal"] = "", ["print.key"] = $"{form == OutputForm.Table}" };
         IRecordFormatter formatter = form switch
         {
-            OutputForm.Json => new JsonRecordFormatter(properties) { PartitionCount = partitionCount },
+            OutputForm.Json => new JsonRecordFormatter(properties, run.Context.IsTerminal) { PartitionCount = partitionCount },
             OutputForm.Table => new TerminalRecordFormatter(),
             _ => new RecordFormatter(properties),
         };

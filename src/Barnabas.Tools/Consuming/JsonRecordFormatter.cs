@@ -1,13 +1,15 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Json;
 using Barnabas.Client.Consuming;
 using Barnabas.Operations.Records;
 
 namespace Barnabas.Tools.Consuming;
 
-/// <summary>Writes each record as a line of an export. The deserializers in the properties turn bytes into text. Immutable.</summary>
-internal sealed class JsonRecordFormatter(IReadOnlyDictionary<string, string> properties) : IRecordFormatter
+/// <summary>Writes each record as a line of an export. The deserializers in the properties turn bytes into text. Owned by one loop.</summary>
+internal sealed class JsonRecordFormatter(IReadOnlyDictionary<string, string> properties, bool isForTerminal) : IRecordFormatter
 {
+    private readonly ArrayBufferWriter<byte> _json = new();
     private readonly ValueText? _key = ValueText.Find(properties, "key.deserializer");
     private readonly ValueText? _value = ValueText.Find(properties, "value.deserializer");
     private readonly ValueText? _header = ValueText.Find(properties, "headers.deserializer");
@@ -32,8 +34,22 @@ internal sealed class JsonRecordFormatter(IReadOnlyDictionary<string, string> pr
             DeliveryCount = record.DeliveryCount > 0 ? record.DeliveryCount : null,
         };
 
+        _json.ResetWrittenCount();
+
         // The topic may have grown since the start.
-        ExportWriter.Write(record.Partition < PartitionCount ? export.From(PartitionCount, record.Key) : export, output);
+        ExportWriter.Write(record.Partition < PartitionCount ? export.From(PartitionCount, record.Key) : export, _json);
+        ReadOnlySpan<byte> json = _json.WrittenSpan;
+
+        // Only ASCII survives the code pages of Windows PowerShell. JSON has other characters only in strings.
+        while (!isForTerminal && json.IndexOfAnyExceptInRange((byte)0, (byte)0x7F) is >= 0 and int start)
+        {
+            int length = json[start..].IndexOfAnyInRange((byte)0, (byte)0x7F);
+            output.Write(json[..start]);
+            output.Write(JsonEncodedText.Encode(json.Slice(start, length)).EncodedUtf8Bytes);
+            json = json[(start + length)..];
+        }
+
+        output.Write(json);
         output.Write("\n"u8);
     }
 

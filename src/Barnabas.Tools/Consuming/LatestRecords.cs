@@ -1,4 +1,5 @@
 using Barnabas.Client.Consuming;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -61,7 +62,7 @@ internal sealed class LatestRecords(Predicate<ConsumerRecord<byte[]?, byte[]?>> 
     {
         if (_keyless > 0)
         {
-            yield return $"Left out {Counted.Of(_keyless, "record")} without a key.";
+            yield return $"Left out {Wording.Count(_keyless, "record")} without a key.";
         }
 
         var split = _partitions.Values.SelectMany(static latest => latest.Values).CountBy(static record => record.Key!, KeyComparer.Instance)
@@ -69,7 +70,7 @@ internal sealed class LatestRecords(Predicate<ConsumerRecord<byte[]?, byte[]?>> 
         var affected = split.Count == 0 ? [] : Values().Where(record => split.Contains(record.Key!)).ToList();
         if (affected is [var first, ..])
         {
-            yield return $"For {Counted.Of(affected.Count, "value")}, such as offset {first.Offset} of {first.TopicPartition}, another partition "
+            yield return $"For {Wording.Count(affected.Count, "value")}, such as offset {first.Offset} of {first.TopicPartition}, another partition "
                 + "has the same key. A record replaces or deletes a value only within its own partition.";
         }
     }

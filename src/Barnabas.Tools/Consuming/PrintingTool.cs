@@ -148,7 +148,7 @@ internal abstract class PrintingTool : Tool
     {
         if (run.Results.Form == OutputForm.Json)
         {
-            return new JsonRecordFormatter(properties);
+            return new JsonRecordFormatter(properties, run.Context.IsTerminal);
         }
 
         string formatter = run.Get(Formatter) ?? "DefaultMessageFormatter";

@@ -30,7 +30,7 @@ internal sealed class OffsetReset(GroupAdminTool flags, Invocation run, IAdminCl
         }
 
         string[] groups = await flags.GroupsAsync(run, admin).ConfigureAwait(false);
-        var file = run.Get(flags.FromFile) is { } path ? ResetPlanCsv.Load(path, groups) : null;
+        var file = run.Get(flags.FromFile) is { } path ? ResetPlanCsv.Load(path, groups, run.Context.Error) : null;
         var described = await flags.DescribeAsync(run, admin, groups).ConfigureAwait(false);
         SortedDictionary<string, IReadOnlyDictionary<TopicPartition, long>> plans = new(StringComparer.Ordinal);
         foreach (string group in groups)

@@ -1,15 +1,14 @@
 using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
 using Barnabas.Client;
 using Barnabas.Protocol.Configuration;
 using Barnabas.Tools.CommandLine;
-using Microsoft.VisualBasic.FileIO;
+using nietras.SeparatedValues;
 
 namespace Barnabas.Tools.Groups;
 
 /// <summary>Reads and writes offsets in the CSV format of Kafka's tool. Stateless.</summary>
-internal static partial class ResetPlanCsv
+internal static class ResetPlanCsv
 {
     /// <summary>
     /// Writes one line for each partition, <c>topic,partition,offset</c> or with the group in front, including a line break at the end.
@@ -27,75 +26,108 @@ internal static partial class ResetPlanCsv
 
     /// <summary>Reads offsets by group. Lines without a group belong to the only group that was named.</summary>
     /// <exception cref="UsageException">The file cannot be read, or a line has neither form.</exception>
-    public static Dictionary<string, Dictionary<TopicPartition, long>> Load(string path, string[] groups)
+    public static Dictionary<string, Dictionary<TopicPartition, long>> Load(string path, string[] groups, TextWriter notes)
     {
-        string text;
-        try
-        {
-            text = TextFile.Decode(File.ReadAllBytes(path));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new UsageException($"--from-file: {path} cannot be read: {e.Message}");
-        }
-
-        Dictionary<string, Dictionary<TopicPartition, long>> plans = new(StringComparer.Ordinal);
         string form = groups.Length == 1 ? "topic,partition,offset" : "group,topic,partition,offset";
-        var rows = InUsualOrder(ReadRows(text, path, form), path)
-            .Where(static row => !IsHeading(row.Fields)).SkipWhile(static row => IsTitle(row.Fields)).ToList();
-        if (rows.Count == 0)
+        List<Row> rows = InUsualOrder(ReadRows(path), path);
+        HashSet<int> columns = [.. rows.SelectMany(static row => row.Cells.Index()).Where(static cell => cell.Item != "").Select(static cell => cell.Index)];
+        Dictionary<string, Dictionary<TopicPartition, long>> plans = new(StringComparer.Ordinal);
+        foreach (Row row in rows)
         {
-            throw new UsageException($"--from-file: {path} has no line of the form {form}.");
+            string[] fields = [.. row.Cells.Where((_, column) => columns.Contains(column))];
+            if (row.Cells.Length != rows[0].Cells.Length)
+            {
+                throw row.Refusal(path, $"has another number of columns than line {rows[0].Line}. Each line is {form}");
+            }
+
+            string? group = fields.Length == 4 ? fields[0] : fields.Length == 3 && groups.Length == 1 ? groups[0] : null;
+            if (group is null || fields[^3] is "" || Whole(fields[^2]) is not (>= 0 and <= int.MaxValue and long partition)
+                || Whole(fields[^1]) is not { } offset)
+            {
+                throw row.Refusal(path, $"is not {form}");
+            }
+
+            plans.TryAdd(group, []);
+            var id = new TopicPartition(fields[^3], (int)partition);
+            if (!plans[group].TryAdd(id, offset) && plans[group][id] != offset)
+            {
+                throw row.Refusal(path, $"gives {id} a second offset");
+            }
         }
 
-        HashSet<int> columns = [.. rows.SelectMany(static row => row.Fields.Index()).Where(static cell => cell.Item != "").Select(static cell => cell.Index)];
-        foreach (var (line, cells) in rows)
+        string[] others = [.. plans.Keys.Except(groups)];
+        string unused = others is [] ? "" : $" The lines of these groups are not used: {string.Join(", ", others)}.";
+        if (others.Length == plans.Count)
         {
-            string[] fields = [.. cells.Where((_, column) => columns.Contains(column))];
-            string? group = fields.Length == 4 ? fields[0] : fields.Length == 3 && groups.Length == 1 ? groups[0] : null;
-            if (group is null || fields[^3].Length == 0
-                || !int.TryParse(Whole(fields[^2]), NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
-                || !long.TryParse(Whole(fields[^1]), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long offset))
-            {
-                throw new UsageException($"--from-file: line {line} of {path} is '{string.Join(',', fields)}', which is not {form}.");
-            }
+            throw new UsageException($"--from-file: {path} has no line of the form {form} for {string.Join(" or ", groups)}.{unused}");
+        }
 
-            if (!plans.TryGetValue(group, out var plan))
-            {
-                plans[group] = plan = [];
-            }
-
-            plan[new TopicPartition(fields[^3], partition)] = offset;
+        if (others is not [])
+        {
+            notes.WriteLine($"--from-file:{unused}");
         }
 
         return plans;
     }
 
-    /// <summary>Below a header, the columns may come in any order, and with others after the topic.</summary>
-    private static IEnumerable<(long Line, string[] Fields)> InUsualOrder(List<(long Line, string[] Fields)> rows, string path)
+    /// <summary>Returns the rows that are not empty, split by the separator that gives the most of them a partition and an offset.</summary>
+    private static List<Row> ReadRows(string path)
     {
+        try
+        {
+            string text = TextFile.Read(path);
+            return ",;\t|".Select(separator => Split(text, separator)).MaxBy(static rows => rows.Count(static row => row.HasNumberss))!;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
+        {
+            throw new UsageException($"--from-file: {path} cannot be read: {e.Message}");
+        }
+    }
+
+    private static List<Row> Split(string text, char separator)
+    {
+        var options = new SepReaderOptions(new Sep(separator)) { HasHeader = false, DisableColCountCheck = true, Unescape = true, Trim = SepTrim.Outer };
+        using var reader = options.FromText(text);
+        List<Row> rows = [];
+        foreach (var row in reader)
+        {
+            // A trailing comma, as spreadsheets write it, does not start another cell.
+            string[] cells = Array.ConvertAll(row[..].ToStringsArray(), static cell => cell.Trim());
+            rows.Add(new Row(row.LineNumberFrom, cells[..(Array.FindLastIndex(cells, static cell => cell != "") + 1)]));
+        }
+
+        return rows.FindAll(static row => row.Cells is not []);
+    }
+
+    /// <summary>Leaves out headers and titles. Below a header, the columns may come in any order, and with others after the topic.</summary>
+    private static List<Row> InUsualOrder(List<Row> rows, string path)
+    {
+        List<Row> ordered = [];
         int[]? order = null;
         int width = 0;
-        foreach (var (line, fields) in rows)
+        foreach (Row row in rows)
         {
-            if (OrderOf(fields) is { } named)
+            if (!row.HasNumberss && OrderOf(row.Cells) is { } named)
             {
-                order = named.SequenceEqual(Enumerable.Range(0, fields.Length)) ? null : named;
-                width = fields.Length;
+                order = named;
+                width = row.Cells.Length;
             }
             else if (order is null)
             {
-                yield return (line, fields);
+                ordered.AddRange(ordered is [] && row.IsHeading ? [] : [row]);
             }
-            else if (fields.Length > width || fields.Length <= order.Max())
+            else if (row.Cells.Length > width || row.Cells.Length <= order.Max() || row.Cells.Any(static cell => cell.ContainsAny('\r', '\n')))
             {
-                throw new UsageException($"--from-file: line {line} of {path} has {fields.Length} columns, but its header has {width}.");
+                // A stray quote joins lines.
+                throw row.Refusal(path, $"is not one line with the header's {width} columns");
             }
             else
             {
-                yield return (line, Array.ConvertAll(order, column => fields[column]));
+                ordered.Add(row with { Cells = Array.ConvertAll(order, column => row.Cells[column]) });
             }
         }
+
+        return ordered;
     }
 
     /// <summary>Returns the columns of the group, topic, partition and offset, or null if the row does not name them.</summary>
@@ -114,49 +146,22 @@ internal static partial class ResetPlanCsv
             [.. Enumerable.Range(0, header.Length).Where(column => header[column].Contains(word, StringComparison.OrdinalIgnoreCase))];
     }
 
-    /// <summary>Returns the rows that are not empty.</summary>
-    private static List<(long Line, string[] Fields)> ReadRows(string text, string path, string form)
-    {
-        using var parser = new TextFieldParser(new StringReader(text)) { Delimiters = [DelimiterOf(text)], HasFieldsEnclosedInQuotes = true };
-        List<(long Line, string[] Fields)> rows = [];
-        try
-        {
-            while (!parser.EndOfData)
-            {
-                // A trailing comma, as spreadsheets write it, does not start another field.
-                rows.Add((parser.LineNumber, [.. parser.ReadFields()!.Reverse().SkipWhile(static field => field.Length == 0).Reverse()]));
-            }
-        }
-        catch (MalformedLineException)
-        {
-            throw new UsageException($"--from-file: line {parser.ErrorLineNumber} of {path} is '{parser.ErrorLine}', which is not {form}.");
-        }
-
-        return rows.FindAll(static row => row.Fields.Length > 0);
-    }
-
-    /// <summary>Spreadsheets write tabs, or semicolons in locales with a decimal comma.</summary>
-    private static string DelimiterOf(string text) => OtherDelimiter().Match(text) is { Success: true } found ? found.Groups[1].Value : ",";
-
-    /// <summary>Whether the row is a single text, and not one with offsets and a wrong delimiter.</summary>
-    private static bool IsTitle(string[] fields) =>
-        fields.Count(static field => field.Length > 0) == 1 && !TwoNumbersAtEnd().IsMatch(fields[^1]);
-
-    private static string Whole(string number) => ZeroDecimals().Replace(number, "");
-
-    /// <summary>Three zeros may be thousands.</summary>
-    [GeneratedRegex("[.,]00?$")]
-    private static partial Regex ZeroDecimals();
-
-    [GeneratedRegex(@"[\s,;]\d+[\s,;]+-?\d+$")]
-    private static partial Regex TwoNumbersAtEnd();
-
-    /// <summary>A partition and an offset at the end of a line, each after a semicolon or a tab.</summary>
-    [GeneratedRegex("""([;\t])[ "]*\d+([.,]0+)?[ "]*\1+[ "]*[-+]?\d+([.,]\d+)?[;"\s]*$""", RegexOptions.Multiline)]
-    private static partial Regex OtherDelimiter();
-
-    /// <summary>Whether the row is the column header, or the line that tells a spreadsheet the delimiter.</summary>
-    private static bool IsHeading(string[] fields) => fields[^1].EndsWith("offset", StringComparison.OrdinalIgnoreCase) || fields is ["sep="];
+    /// <summary>Spreadsheets add one or two decimals. Three zeros may be thousands.</summary>
+    private static long? Whole(string cell) =>
+        cell.Split('.', ',') is ([_] or [_, "0" or "00"]) and [var digits, ..]
+        && long.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) ? number : null;
 
     private static string Quote(string field) => field.AsSpan().IndexOfAny(",\" \r\n") < 0 ? field : $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    private sealed record Row(int Line, string[] Cells)
+    {
+        public bool HasNumberss => Cells.Count(static cell => Whole(cell) is not null) > 1;
+
+        /// <summary>A title, or a header in the usual order. Without a digit, the row cannot hold an offset.</summary>
+        public bool IsHeading => !string.Concat(Cells).Any(char.IsDigit)
+            && (Cells.Count(static cell => cell != "") == 1 || Cells[^1].EndsWith("offset", StringComparison.OrdinalIgnoreCase));
+
+        public UsageException Refusal(string path, string problem) =>
+            new($"--from-file: line {Line} of {path} is '{string.Join(',', Cells)}', which {problem}. Correct or remove the line.");
+    }
 }

@@ -29,19 +29,20 @@ internal static partial class TimeArguments
     /// <param name="words">The other values that the flag takes.</param>
     public static long Past(string flag, string text, long nowMs, params string[] words)
     {
-        // Other lengths are more likely seconds, or a duration that lacks its unit.
-        if (text.Length is 12 or 13 && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long timestamp))
+        // Other lengths are more likely seconds, or a duration that lacks its unit. 202601311200 is a date, and not a time in 1976.
+        if ((text.Length == 13 || (text.Length == 12 && !text.StartsWith("20", StringComparison.Ordinal)))
+            && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long timestamp))
         {
             return timestamp <= nowMs ? timestamp : throw new UsageException($"{flag} is '{text}', which is in the future.");
         }
 
         string duration = text.Replace("ago", "", StringComparison.Ordinal).Trim(' ', '-');
-        if ((text == "now" ? 0 : Units.Milliseconds(duration.EndsWith('m') ? $"{duration}in" : duration)) is { } ago)
+        if ((text == "now" ? 0 : Units.Milliseconds(duration)) is { } ago)
         {
             return Math.Max(0, nowMs - ago);
         }
 
-        string time = Array.Find([text, $"{text}T00:00"], DateTimeForm().IsMatch) ?? throw new UsageException(
+        string time = Array.Find([text.Trim(), $"{text.Trim()}T00:00"], DateTimeForm().IsMatch) ?? throw new UsageException(
             $"{flag} is '{text}': write {string.Join(", ", [.. words, "now"])}, a duration such as 2h, or a time such as 2026-01-31T12:00.");
         long instant = Instant(flag, time);
         return instant <= nowMs
@@ -84,7 +85,7 @@ internal static partial class TimeArguments
     /// <summary>Converts the digits after a decimal point, however many there are: 5 is half a second.</summary>
     private static long Milliseconds(Group digits) => digits.Length == 0 ? 0 : long.Parse(digits.Value.PadRight(3, '0').AsSpan(0, 3), CultureInfo.InvariantCulture);
 
-    [GeneratedRegex(@"^(?<date>\d{4}-\d\d-\d\d)[Tt ](?<time>\d\d:\d\d)(?::(?<seconds>\d\d)(?:[.,](?<fraction>\d+))?)?\s*(?:[Zz]|(?<zoneSign>[+-])(?<zoneHours>[01]\d)(?::?(?<zoneMinutes>[0-5]\d))?)?$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^\[?(?<date>\d{4}-\d\d-\d\d)[Tt ](?<time>\d\d:\d\d)(?::(?<seconds>\d\d)(?:[.,](?<fraction>\d+))?)?\s*(?:[Zz]|UTC|(?<zoneSign>[+-])(?<zoneHours>[01]\d)(?::?(?<zoneMinutes>[0-5]\d))?)?\]?$", RegexOptions.CultureInvariant)]
     private static partial Regex DateTimeForm();
 
     [GeneratedRegex(@"^(?<sign>[+-])?P(?:(?<days>[+-]?\d+)D)?(?:T(?:(?<hours>[+-]?\d+)H)?(?:(?<minutes>[+-]?\d+)M)?(?:(?<seconds>[+-]?\d+)(?:[.,](?<fraction>\d+))?S)?)?$", RegexOptions.CultureInvariant)]

@@ -39,7 +39,7 @@ internal sealed class Payloads
     {
         try
         {
-            string text = TextFile.Decode(File.ReadAllBytes(path));
+            string text = TextFile.Read(path);
             if (text.Length == 0)
             {
                 throw new UsageException($"--payload-file: {path} is empty.");

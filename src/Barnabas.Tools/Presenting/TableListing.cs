@@ -40,20 +40,6 @@ internal static class TableListing
         }
     }
 
-    /// <summary>A number of bytes in readable form.</summary>
-    public static string Bytes(double bytes)
-    {
-        string[] units = ["B", "KiB", "MiB", "GiB", "TiB"];
-        int unit = 0;
-        while (bytes >= 1024 && unit < units.Length - 1)
-        {
-            bytes /= 1024;
-            unit++;
-        }
-
-        return string.Create(CultureInfo.InvariantCulture, $"{bytes:0.#} {units[unit]}");
-    }
-
     private static void DrawTable(IAnsiConsole console, Listing listing, string title, int[] shown, IReadOnlyList<object?[]> rows)
     {
         bool isTight = WidthOf(shown.Select(i => Math.Max(listing.Columns[i].Length, WidthOf(rows, i)))) > console.Profile.Width;

@@ -111,8 +111,7 @@ internal sealed class ConsoleProducerTool : Tool
     {
         bool sync = run.Has(Sync);
         bool prompts = run.Context is { IsInputTerminal: true, IsTerminal: true };
-        // Kafka sends a byte order mark as part of the first record, but it is no part of JSON.
-        using var lines = new StreamReader(run.Context.Input, new UTF8Encoding(false), detectEncodingFromByteOrderMarks: parser.Encoder is not null, bufferSize: 1 << 16, leaveOpen: true);
+        RecordInput? input = null;
         while (!failures.IsLockedOut)
         {
             if (prompts)
@@ -121,7 +120,8 @@ internal sealed class ConsoleProducerTool : Tool
                 await run.Out.FlushAsync(run.Cancellation).ConfigureAwait(false);
             }
 
-            if (lines.ReadLine() is not { } line)
+            input ??= RecordInput.Open(run.Context.Input);
+            if (ReadLine(input, parser) is not { } line)
             {
                 return;
             }
@@ -148,6 +148,21 @@ internal sealed class ConsoleProducerTool : Tool
             {
                 failures.Report(record.Key?.Length ?? -1, record.Value?.Length ?? -1, e);
             }
+        }
+    }
+
+    /// <summary>Null at the end, which includes blank last lines that could only be refused.</summary>
+    private static string? ReadLine(RecordInput input, LineParser parser)
+    {
+        try
+        {
+            return input.ReadLine() is not { } line || (line is [] && parser.NeedsSeparator && input.HasOnlyBlankLinesLeft())
+                ? null
+                : Encoding.UTF8.GetString(line);
+        }
+        catch (FormatException e)
+        {
+            throw new ToolException($"Line {input.Line} cannot be sent: {e.Message}", e);
         }
     }
 

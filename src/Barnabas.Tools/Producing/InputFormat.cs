@@ -23,12 +23,12 @@ internal sealed class InputFormat(string form, TextWriter error)
 
     public byte[]? NullMarker { get; init; }
 
-    public bool KeepsBlankEnd { get; init; }
+    public bool KeepsBytes { get; init; }
 
     public bool MayHaveKeys => IsJson || Key is not null || KeySeparator is not null;
 
-    /// <summary>A whole file keeps every byte, also what looks like a byte order mark.</summary>
-    public RecordInput Open(Stream stream) => _isWhole ? new RecordInput(stream) : RecordInput.Open(stream);
+    /// <summary>A whole file keeps every byte.</summary>
+    public RecordInput Open(Stream stream) => _isWhole ? new RecordInput(stream) : RecordInput.Open(stream, KeepsBytes);
 
     /// <summary>Sends the next record. Returns false at the end of the input.</summary>
     /// <exception cref="FormatException">The record is refused.</exception>
@@ -51,7 +51,7 @@ internal sealed class InputFormat(string form, TextWriter error)
         }
 
         bool isBlankTombstone = NullMarker is [] && KeySeparator is null;
-        if (line is [] && input.Line > 1 && !KeepsBlankEnd && !isBlankTombstone && input.IsAtEnd())
+        if (line is [] && input.Line > 1 && !KeepsBytes && !isBlankTombstone && input.IsAtEnd())
         {
             error.WriteLine("The blank last line is not sent; --raw sends it as an empty record.");
             return false;

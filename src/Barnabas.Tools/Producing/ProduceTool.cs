@@ -14,7 +14,7 @@ using Barnabas.Tools.Topics;
 
 namespace Barnabas.Tools.Producing;
 
-/// <summary><c>barnabas produce</c>: sends the records of standard input. Kafka has no such tool.</summary>
+/// <summary><c>barnabas produce</c>: sends the records of a file or of standard input. Kafka has no such tool.</summary>
 internal sealed class ProduceTool : Tool
 {
     private const string Murmur2 = "murmur2", Crc32 = "crc32", Fnv1a = "fnv1a";
@@ -32,15 +32,15 @@ internal sealed class ProduceTool : Tool
     internal override string Name => "produce";
 
     internal override string Summary =>
-        "Sends each line of standard input as a record, and says where it went.\n"
+        "Sends each line of standard input or of a file as a record, and says where it went.\n"
         + "It encodes and hashes like the topic's newest records. If they have a schema, write the records as JSON.";
 
     internal override string[] Examples =>
-        ["orders -k alice -H source:web", "prices --key-separator : --null-marker NULL", "copy --input json < orders.json"];
+        ["orders -k alice -H source:web", "prices --key-separator : --null-marker NULL", "copy --input json --file orders.json"];
 
     internal override IEnumerable<Option> Options =>
     [
-        Key, KeySeparator, NullMarker, Header, Partition, Partitioner, Input, Registry, ValueSchema, KeySchema, Raw,
+        Key, KeySeparator, NullMarker, Header, Partition, Partitioner, InputFile, Input, Registry, ValueSchema, KeySchema, Raw,
         KeepPartitions, ByKey, NewTimestamps, KeepTimestamps, PreferBase64, .. Connection.All,
     ];
 
@@ -66,6 +66,8 @@ internal sealed class ProduceTool : Tool
 
     private Option<string?> KeySchema { get; } = Flags.Text("--key-schema", "name", "The same for keys.");
 
+    private Option<string?> InputFile { get; } = Flags.Text("--file", "file", "Reads this file instead of standard input.");
+
     private Option<string?> Input { get; } = Flags.Text("--input", "form", "lines (default), whole for one value, or json for the records of 'consume --output json'.");
 
     private Option<bool> KeepPartitions { get; } = Flags.Switch("--keep-partitions", "With --input json: sends each record to the partition that it names.");
@@ -89,13 +91,15 @@ internal sealed class ProduceTool : Tool
     private Option<string?> Registry { get; } =
         Flags.Text("--schema-registry", "url", "The registry with the topic's schemas (default: the cluster's). Also encodes for a topic of plain records.");
 
-    private Option<bool> Raw { get; } = Flags.Switch("--raw", "Sends text as it is, even if the topic has a schema.");
+    private Option<bool> Raw { get; } = Flags.Switch(
+        "--raw", "Sends any bytes as they are, even if the topic has a schema. --key-schema or --value-schema makes an exception.");
 
     internal override string RightsOf(Invocation run) => $"Write on the topic {run.Get(Topic)}";
 
     internal override async Task<int> RunAsync(Invocation run)
     {
         InputFormat format = FormatOf(run);
+        await using FileStream? file = OpenFile(run);
         var choices = new ImportOptions(run.Get(Topic))
         {
             Partition = run.Get(Partition),
@@ -122,7 +126,7 @@ internal sealed class ProduceTool : Tool
         var settings = format.IsJson && !topic.Denies(AclOperation.DescribeConfigs)
             ? await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false)
             : null;
-        using ToolRegistry? registry = choices.IsRaw
+        using ToolRegistry? registry = choices.IsAllRaw
             ? null
             : ToolRegistry.Named(run, Connection, options.SchemaRegistry)
                 ?? await LocalRegistry.FindUsedAsync(run, admin, isRestricted: topic.Denies(AclOperation.Delete)).ConfigureAwait(false);
@@ -136,7 +140,7 @@ internal sealed class ProduceTool : Tool
             OnWarning = run.Context.Error.WriteLine,
             OnSchema = sent.OnSchema,
         };
-        if (run.Context.IsInputTerminal)
+        if (file is null && run.Context.IsInputTerminal)
         {
             run.Context.Error.WriteLine($"Type a record on each line; {(OperatingSystem.IsWindows() ? "Ctrl-Z and Enter" : "Ctrl-D")} ends.");
         }
@@ -145,7 +149,8 @@ internal sealed class ProduceTool : Tool
         {
             try
             {
-                await Task.Run(() => SendAll(run, sender, format, sent), run.Cancellation).WaitAsync(run.Cancellation).ConfigureAwait(false);
+                await Task.Run(() => SendAll(file ?? run.Context.Input, sender, format, sent), run.Cancellation)
+                    .WaitAsync(run.Cancellation).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested)
             {
@@ -178,9 +183,21 @@ internal sealed class ProduceTool : Tool
         {
             MayRead = !topic.Denies(AclOperation.Read),
         };
-        return needsHash || !choices.IsRaw
+        return needsHash || !choices.IsAllRaw
             ? TopicSample.ReadAsync(admin, target, run.Context.Time, run.Cancellation)
             : Task.FromResult(TopicSample.None);
+    }
+
+    private FileStream? OpenFile(Invocation run)
+    {
+        try
+        {
+            return run.Get(InputFile) is { } path ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new UsageException($"{InputFile.Name}: {run.Get(InputFile)} cannot be read: {e.Message}");
+        }
     }
 
     private KeyHashing? HashingOf(Invocation run) => run.Get(Partitioner) switch
@@ -207,11 +224,6 @@ internal sealed class ProduceTool : Tool
             run.Refuse(Partition.Name, KeepPartitions, ByKey, Partitioner);
         }
 
-        if (run.Has(Raw))
-        {
-            run.Refuse(Raw.Name, ValueSchema, KeySchema);
-        }
-
         if (run.Has(Key))
         {
             run.Refuse(Key.Name, KeySeparator);
@@ -231,7 +243,7 @@ internal sealed class ProduceTool : Tool
             Headers = run.Has(Header) ? new Headers(headers) : null,
             KeySeparator = BytesOf(KeySeparator),
             NullMarker = BytesOf(NullMarker),
-            KeepsBlankEnd = run.Has(Raw),
+            KeepsBytes = run.Has(Raw),
         };
 
         byte[]? BytesOf(Option<string?> flag) => run.Get(flag) is { } text ? Encoding.UTF8.GetBytes(text) : null;
@@ -257,12 +269,12 @@ internal sealed class ProduceTool : Tool
         return options with { Logging = new UnloggedFailures(options.Logging) };
     }
 
-    private static void SendAll(Invocation run, RecordSender sender, InputFormat format, SentRecords sent)
+    private static void SendAll(Stream stream, RecordSender sender, InputFormat format, SentRecords sent)
     {
         RecordInput? input = null;
         try
         {
-            input = format.Open(run.Context.Input);
+            input = format.Open(stream);
             bool hasMore = true;
             while (hasMore && !sent.HasFailed)
             {

@@ -1,14 +1,13 @@
 using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
+using System.Text.Unicode;
 using Barnabas.Client;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Tools.Producing;
 
-/// <summary>
-/// Splits a stream into lines or JSON values. Bytes stay as they are, unless a byte order mark shows that Windows has saved
-/// them. Owned by one thread.
-/// </summary>
+/// <summary>Splits a stream into lines or JSON values. Owned by one thread.</summary>
 internal sealed class RecordInput(Stream stream)
 {
     public const int MaxBytes = 128 << 20;
@@ -23,40 +22,49 @@ internal sealed class RecordInput(Stream stream)
     /// <summary>Where the last record begins, counted from 1.</summary>
     public long Line { get; private set; }
 
+    /// <summary>Whether a line may have any bytes, including a carriage return.</summary>
+    private bool KeepsBytes { get; init; }
+
     private ReadOnlySpan<byte> Unread => _buffer.AsSpan(_start, _end - _start);
 
-    public static RecordInput Open(Stream stream)
+    /// <summary>Waits for the first bytes, and converts the text to UTF-8 if they name another encoding.</summary>
+    public static RecordInput Open(Stream stream, bool keepsBytes = false)
     {
         var pipe = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 1 << 16, leaveOpen: true));
-        var head = Blocking.Wait(() => pipe.ReadAtLeastAsync(Encoding.Unicode.Preamble.Length).AsTask()).Buffer;
-        Encoding? marked = Array.Find(
-            [Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode], encoding => head.FirstSpan.StartsWith(encoding.Preamble));
-        pipe.AdvanceTo(head.GetPosition(marked?.Preamble.Length ?? 0));
-        return new RecordInput(marked is UnicodeEncoding ? Encoding.CreateTranscodingStream(pipe.AsStream(), marked, Encoding.UTF8) : pipe.AsStream());
+        var head = Blocking.Wait(() => pipe.ReadAtLeastAsync(sizeof(char)).AsTask()).Buffer;
+        Encoding encoding = TextFile.EncodingOf(head.FirstSpan, out int start);
+        pipe.AdvanceTo(head.GetPosition(start));
+        Stream text = encoding is UTF8Encoding ? pipe.AsStream() : Encoding.CreateTranscodingStream(pipe.AsStream(), encoding, Encoding.UTF8);
+        return new RecordInput(text) { KeepsBytes = keepsBytes };
     }
 
     /// <summary>Null at the end.</summary>
-    /// <exception cref="FormatException">The line is too long.</exception>
+    /// <exception cref="FormatException">The line is too long, or not text.</exception>
     public byte[]? ReadLine()
     {
         Line++;
         int searched = 0;
         int found;
-        while ((found = Unread[searched..].IndexOf((byte)'\n')) < 0 && !_hasEnded)
+
+        // A line feed may still follow a carriage return.
+        while (((found = Unread[searched..].IndexOfAny(KeepsBytes ? "\n"u8 : "\r\n"u8)) < 0 || Unread[(searched + found)..] is [(byte)'\r'])
+            && !_hasEnded)
         {
-            searched = Unread.Length;
+            searched = Math.Max(0, Unread.Length - 1);
             Fill();
         }
 
-        ReadOnlySpan<byte> line = found < 0 ? Unread : Unread[..(searched + found + 1)];
-        _start += line.Length;
-        return line switch
+        ReadOnlySpan<byte> line = found < 0 ? Unread : Unread[..(searched + found)];
+        int taken = found < 0 ? line.Length : line.Length + (Unread[line.Length..].StartsWith("\r\n"u8) ? 2 : 1);
+        _start += taken;
+
+        // UTF-16 without a mark has single zeros, and the prefix of a schema has several in a row.
+        if (!KeepsBytes && (!Utf8.IsValid(line) || (line.Contains((byte)0) && line.IndexOf("\0\0"u8) < 0)))
         {
-            [] => null,
-            [.. var text, (byte)'\r', (byte)'\n'] => text.ToArray(),
-            [.. var text, (byte)'\n'] => text.ToArray(),
-            _ => line.ToArray(),
-        };
+            throw new FormatException("it is not text in UTF-8: save the file as UTF-8. 'barnabas produce --raw' sends any bytes.");
+        }
+
+        return taken == 0 ? null : (found >= 0 && line.EndsWith((byte)'\r') ? line[..^1] : line).ToArray();
     }
 
     /// <summary>Waits until there is more input, or until the input has ended.</summary>
@@ -157,8 +165,15 @@ internal sealed class RecordInput(Stream stream)
             Array.Resize(ref _buffer, _end < MaxBytes ? _end * 2 : throw new FormatException($"it is longer than {MaxBytes >> 20} MiB."));
         }
 
-        int read = stream.Read(_buffer.AsSpan(_end));
-        _end += read;
-        _hasEnded = read == 0;
+        try
+        {
+            int read = stream.Read(_buffer.AsSpan(_end));
+            _end += read;
+            _hasEnded = read == 0;
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new FormatException("it or a later line is not in the encoding of the first: save the file as UTF-8.", e);
+        }
     }
 }

@@ -1,6 +1,7 @@
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
@@ -57,7 +58,7 @@ internal sealed class SentRecords(string topic)
     public void Report(Invocation run)
     {
         long total = _partitions.Values.Sum(static one => one.Count);
-        string sent = $"Sent {Counted.Of(total, "record")} to {topic}";
+        string sent = $"Sent {Wording.Count(total, "record")} to {topic}";
         string[] schemas = _schemas;
         string[] encoding = schemas is [] || total == 0 ? [] : [$"Encoded with {string.Join(" and ", schemas)}."];
         if (_error is { } error)
@@ -85,6 +86,6 @@ internal sealed class SentRecords(string topic)
             var several => $"{sent}, in {several.Length} partitions.",
         });
         run.Results.Tell(encoding);
-        run.Report(topic, $"has {Counted.Of(total, "new record")}");
+        run.Report(topic, $"has {Wording.Count(total, "new record")}");
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Redriving;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -54,7 +55,7 @@ internal sealed class RedriveTool : Tool
         if (run.Has(DryRun))
         {
             await redrive.CheckTargetAsync(target, run.Cancellation).ConfigureAwait(false);
-            run.Results.Tell($"--execute would put {Count(plan.Records)} into {target}.");
+            run.Results.Tell($"--execute would put {Wording.Count(plan.Records, "record")} into {target}.");
             return 0;
         }
 
@@ -64,15 +65,13 @@ internal sealed class RedriveTool : Tool
         }
         catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested)
         {
-            run.Context.Error.WriteLine($"Stopped after {Count(redrive.Copied)}. Run the command again to continue.");
+            run.Context.Error.WriteLine($"Stopped after {Wording.Count(redrive.Copied, "record")}. Run the command again to continue.");
             throw;
         }
 
-        run.Results.Tell($"Put {Count(redrive.Copied)} into {target}.");
+        run.Results.Tell($"Put {Wording.Count(redrive.Copied, "record")} into {target}.");
         return 0;
     }
-
-    private static string Count(long records) => records == 1 ? "1 record" : $"{records} records";
 
     private static void Show(Invocation run, RedrivePlan plan)
     {
@@ -81,7 +80,7 @@ internal sealed class RedriveTool : Tool
         foreach (var (failure, topic, records) in plan.Kinds)
         {
             listing.Add(records, failure, topic);
-            lines.Add($"{Count(records)} for {topic}: {failure}");
+            lines.Add($"{Wording.Count(records, "record")} for {topic}: {failure}");
         }
 
         run.Results.Show(listing, writer => lines.ForEach(writer.WriteLine));
@@ -93,12 +92,12 @@ internal sealed class RedriveTool : Tool
         if (plan.Old > 0 && !run.Has(IncludeOld))
         {
             throw new ToolException(
-                $"An earlier redrive may have put back {Count(plan.Old)} older than {RedrivePlan.OffsetRetention.Days} days, because its offsets expire after "
+                $"An earlier redrive may have put back {Wording.Count(plan.Old, "record")} older than {RedrivePlan.OffsetRetention.Days} days, because its offsets expire after "
                 + "that time: add --include-old to continue all the same.");
         }
 
         return run.Get(To) ?? (plan.Strays == 0 ? plan.DefaultTarget : null) ?? throw new ToolException(plan.DefaultTarget is null
             ? "The name of the topic does not end in .dead-letter: say with --to which topic its records go to."
-            : $"The headers of {Count(plan.Strays)} do not name {plan.DefaultTarget}: check who wrote them, and say with --to which topic all records go to.");
+            : $"The headers of {Wording.Count(plan.Strays, "record")} do not name {plan.DefaultTarget}: check who wrote them, and say with --to which topic all records go to.");
     }
 }

@@ -5,6 +5,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
+using static Barnabas.Protocol.Diagnostics.Wording;
 
 namespace Barnabas.Tools.Replicas;
 
@@ -67,7 +68,7 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
             return Refuse(["Error reassigning partition(s):", .. ErrorsOf(outcomes)]);
         }
 
-        Show("Moves that have started", plan.Partitions.Keys, $"Successfully started partition reassignment{Plural(plan.Partitions.Count)} for");
+        Show("Moves that have started", plan.Partitions.Keys, $"Successfully started partition {Plural(plan.Partitions.Count, "reassignment")} for");
         return await _directories.StartAsync(plan.Directories, timeoutMs).ConfigureAwait(false);
     }
 
@@ -111,11 +112,11 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
                 moving.Keys.ToDictionary(static partition => partition, static _ => (ImmutableArray<int>?)null), null, run.Cancellation).ConfigureAwait(false);
             if (!outcomes.AllSucceeded)
             {
-                return Refuse([$"Error cancelling partition reassignment{Plural(outcomes.Failures.Count())} for:", .. ErrorsOf(outcomes)]);
+                return Refuse([$"Error cancelling partition {Plural(outcomes.Failures.Count(), "reassignment")} for:", .. ErrorsOf(outcomes)]);
             }
         }
 
-        Show("Cancelled moves", [.. moving.Keys], $"Successfully cancelled partition reassignment{Plural(moving.Count)} for:");
+        Show("Cancelled moves", [.. moving.Keys], $"Successfully cancelled partition {Plural(moving.Count, "reassignment")} for:");
         int result = await _directories.CancelAsync(plan.Directories, timeoutMs).ConfigureAwait(false);
         if (!preservesThrottles)
         {
@@ -124,8 +125,6 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
 
         return result;
     }
-
-    private static string Plural(int count) => count == 1 ? "" : "s";
 
     private static TopicPartition[] InOrder(IEnumerable<TopicPartition> partitions) =>
         [.. partitions.OrderBy(static partition => partition.Topic, StringComparer.Ordinal).ThenBy(static partition => partition.Partition)];
@@ -175,8 +174,8 @@ internal sealed class ReassignmentRun(Invocation run, AdminClient admin, Reassig
         }
 
         string[] topics = [.. plan.Partitions.Keys.Select(static partition => partition.Topic).Distinct().Order(StringComparer.Ordinal)];
-        Say($"Clearing broker-level throttles on broker{Plural(brokers.Length)} {string.Join(',', brokers)}");
-        Say($"Clearing topic-level throttles on topic{Plural(topics.Length)} {string.Join(',', topics)}");
+        Say($"Clearing broker-level throttles on {Plural(brokers.Length, "broker")} {string.Join(',', brokers)}");
+        Say($"Clearing topic-level throttles on {Plural(topics.Length, "topic")} {string.Join(',', topics)}");
         await ReplicationThrottle.ClearAsync(admin, brokers, topics, run.Cancellation).ConfigureAwait(false);
     }
 

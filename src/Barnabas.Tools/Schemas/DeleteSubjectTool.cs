@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Schemas.Remote;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -33,7 +34,7 @@ internal sealed class DeleteSubjectTool(SchemasTool parent) : SchemasSubtool(par
         string done = isPermanent ? "Permanently deleted" : "Soft-deleted";
         run.Results.Show(
             new Listing("Deleted", "Subject", "Versions", "Permanent").Add(subject, versions, isPermanent),
-            writer => writer.WriteLine($"{done} version{(versions.Length == 1 ? "" : "s")} {string.Join(", ", versions)} of {subject}."));
+            writer => writer.WriteLine($"{done} {Wording.Plural(versions.Length, "version")} {string.Join(", ", versions)} of {subject}."));
         return 0;
     }
 

@@ -18,13 +18,13 @@ internal static class SchemaText
     private static readonly JsonWriterOptions Indented =
         new() { Indented = true, NewLine = "\n", MaxDepth = 1000, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Reads a file in any encoding that an editor saves, with the line ends that give the same schema on every system.</summary>
+    /// <summary>Reads a file with the line ends that give the same schema on every system.</summary>
     /// <exception cref="UsageException">The file cannot be read.</exception>
     public static string Load(string flag, string path)
     {
         try
         {
-            string text = TextFile.Decode(File.ReadAllBytes(path)).Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
+            string text = TextFile.Read(path).Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
             return string.IsNullOrWhiteSpace(text) ? throw new UsageException($"{flag}: {path} is empty.") : text;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or ArgumentException)

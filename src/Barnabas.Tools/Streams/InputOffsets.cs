@@ -68,7 +68,7 @@ internal sealed class InputOffsets(StreamsResetTool flags, Invocation run, Offse
 
     private Dictionary<TopicPartition, long> Load(string path, TopicPartition[] partitions)
     {
-        var planned = ResetPlanCsv.Load(path, [group]).GetValueOrDefault(group, []);
+        var planned = ResetPlanCsv.Load(path, [group], run.Context.Error)[group];
         if (partitions.Except(planned.Keys).ToArray() is [_, ..] missing)
         {
             throw new ToolException($"--from-file: {path} has no offset for {string.Join(", ", missing)}. It needs one for every input partition.");

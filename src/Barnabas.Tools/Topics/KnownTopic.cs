@@ -4,6 +4,7 @@ using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Operations.Topics;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -82,7 +83,7 @@ internal static class KnownTopic
 
     /// <summary>Such as "12 records", for a question before they are deleted.</summary>
     public static async Task<string> ContentsAsync(Invocation run, IAdminClient admin, TopicDescription topic) =>
-        await CountAsync(run, admin, topic).ConfigureAwait(false) is { } records ? Counted.Of(records, "record") : "records";
+        await CountAsync(run, admin, topic).ConfigureAwait(false) is { } records ? Wording.Count(records, "record") : "records";
 
     /// <summary>The offsets between the partitions' starts and ends; null if a leader has not told them.</summary>
     public static async Task<long?> CountAsync(Invocation run, IAdminClient admin, TopicDescription topic)

@@ -4,6 +4,7 @@ using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 using Barnabas.Tools.CommandLine;
@@ -48,7 +49,7 @@ internal sealed class TopicReport(TopicsTool flags, Invocation run, IAdminClient
             {
                 run.Out.Flush();
                 run.Context.Error.WriteLine(
-                    $"Warning: {topic.Topic.Name} has {Counted.Of(count, "partition")} with all replicas in sync, but with fewer replicas "
+                    $"Warning: {topic.Topic.Name} has {Wording.Count(count, "partition")} with all replicas in sync, but with fewer replicas "
                     + $"than {MinInSyncReplicas}={topic.MinInSync}. Barnabas accepts writes with acks=all there. Add replicas, or lower the setting.");
             }
         }

@@ -81,7 +81,7 @@ internal sealed class TopicsTool : Tool
     internal Option<int?> MinIsr { get; } = Flags.Number(
         "--min-insync-replicas", "n", "With --alter --replication-factor: also sets this (default: 2 for internal topics with three replicas or more).");
 
-    internal Option<string?> Throttle { get; } = Quantities.ThrottleFlag();
+    internal Option<string?> Throttle { get; } = Units.ThrottleFlag();
 
     internal override async Task<int> RunAsync(Invocation run)
     {

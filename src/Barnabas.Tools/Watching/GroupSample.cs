@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Protocol.History;
 
 namespace Barnabas.Tools.Watching;
 
@@ -17,7 +18,7 @@ internal sealed record GroupSample(string Name, GroupState State, int Members, I
     /// <summary>The partitions that count towards its lag.</summary>
     public List<TopicPartition> Partitions(Func<TopicPartition, bool> exists)
     {
-        var own = Committed.Keys.Union(Assigned).ToList();
+        var own = Committed.Keys.Union(Assigned.Where(static id => GroupPosition.ExpectsCommits(id.Topic))).ToList();
         return HasHadMembers ? [.. own.Union(own.Select(static id => id.Topic).Distinct().SelectMany(AllOf))] : own;
 
         IEnumerable<TopicPartition> AllOf(string topic) =>

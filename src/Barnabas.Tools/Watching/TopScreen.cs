@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Protocol.Diagnostics;
-using Barnabas.Tools.Presenting;
 using Spectre.Console;
 
 namespace Barnabas.Tools.Watching;
@@ -159,7 +158,7 @@ internal sealed class TopScreen : IDisposable
         { } rate => $"[{colour}]{rate.ToString(rate < 100 ? "N1" : "N0", CultureInfo.InvariantCulture)}[/]",
     };
 
-    private static string Bytes(long? bytes) => bytes is { } count ? TableListing.Bytes(count) : "[grey]-[/]";
+    private static string Bytes(long? bytes) => bytes is { } count ? Wording.Size(count) : "[grey]-[/]";
 
     private static string State(GroupState state) => state switch
     {

@@ -1,6 +1,7 @@
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.ZooKeeper.Security;
 
@@ -33,7 +34,7 @@ internal static class JaasSection
     {
         try
         {
-            return File.ReadAllText(path.StartsWith("file:", StringComparison.Ordinal) ? path["file:".Length..] : path);
+            return TextFile.Read(path.StartsWith("file:", StringComparison.Ordinal) ? path["file:".Length..] : path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

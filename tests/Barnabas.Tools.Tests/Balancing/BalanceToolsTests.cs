@@ -103,7 +103,7 @@ public sealed class BalanceToolsTests
         await MovingAsync();
         await stop.CancelAsync();
         Assert.Contains("Interrupted", (await first).Failed().Error);
-        Assert.Contains("leader.replication.throttled.rate=1024", Leftovers(kafka));
+        Assert.Contains("leader.replication.throttled.rate=1000", Leftovers(kafka));
 
         await RunAsync(kafka, "balance", "--cancel");
         await Poll.UntilAsync("all is as before", Bound, () => Leftovers(kafka) is [] && ReplicasOn(kafka, 3) == 0);

@@ -27,7 +27,9 @@ public sealed class ProduceTests : Workstation
         }
 
         string[] export = await LinesAsync("consume orders --until end --output json");
-        await LinesAsync("produce copy --input json --keep-partitions", string.Join('\n', export));
+        Assert.All(export, static line => Assert.True(Ascii.IsValid(line), line));
+        await File.WriteAllLinesAsync(Path.Combine(Home, "export"), export, Encoding.Unicode);
+        await LinesAsync("produce copy --input json --keep-partitions --file ~/export");
 
         await using var consumer = Kafka.CreateConsumer<byte[]?, byte[]?>("check");
         consumer.Subscribe(["copy"]);
@@ -41,6 +43,7 @@ public sealed class ProduceTests : Workstation
     [Theory]
     [InlineData("utf-8", "lines", "Köln\n{}")]
     [InlineData("utf-16", "lines", "Köln\n{}\n")]
+    [InlineData("utf-32", "lines", "Köln\n{}\n")]
     [InlineData("utf-8", "json", "[\n {\n  \"value\": \"Köln\"\n },\n { \"value\": {} }\n]\n")]
     [InlineData("utf-16BE", "json", "{\"value\": \"Köln\"}\n\n{\"value\": \"{}\"}")]
     [Slow]
@@ -117,6 +120,8 @@ public sealed class ProduceTests : Workstation
     [InlineData("", "1\n\n2\n\n", "null=1|null=|null=2")]
     [InlineData("--raw", "1\n\n", "null=1|null=")]
     [InlineData("", "\n", "null=")]
+    [InlineData("", "1\r2\r\n3\r", "null=1|null=2|null=3")]
+    [InlineData("--raw", "1\r2\r\n", "null=1\r2")]
     public async Task Plain_input_has_keys_tombstones_and_several_lines(string flags, string input, string expected)
     {
         await LinesAsync($"produce orders -p 0 {flags}", input);
@@ -130,6 +135,37 @@ public sealed class ProduceTests : Workstation
     {
         var result = await RunAsync("produce orders --input json", SavedOnWindows("""{"value": {"city": "Köln"}}""", "latin1"));
         Assert.Contains("save the file as UTF-8", result.Failed().Error);
+    }
+
+    [Theory]
+    [InlineData("produce orders", "latin1")]
+    [InlineData("produce orders", "utf-16")]
+    [InlineData("console-producer --topic orders --bootstrap-server @", "latin1")]
+    public async Task Lines_end_before_one_in_another_encoding(string command, string encoding)
+    {
+        byte[] input = [.. "a\n"u8, .. Encoding.GetEncoding(encoding).GetBytes("Köln\r\n")];
+
+        var result = await RunAsync(command.Replace("@", Kafka.BootstrapServers), input);
+
+        Assert.Matches("Line 2 .*save the file as UTF-8", result.Failed().Error);
+        Assert.Equal("61", Convert.ToHexString(Assert.Single(await ReadAsync("orders")).Value!));
+    }
+
+    [Fact]
+    public async Task Raw_lines_keep_their_bytes()
+    {
+        (await RunAsync("produce orders --raw", [0xf6, 0, 1])).Succeeded();
+        Assert.Equal("F60001", Convert.ToHexString(Assert.Single(await ReadAsync("orders")).Value!));
+    }
+
+    [Fact]
+    public async Task The_console_producer_reads_a_file_of_Windows_with_blank_last_lines()
+    {
+        string command = $"console-producer --topic orders --bootstrap-server {Kafka.BootstrapServers} --reader-property parse.key=true";
+        (await RunAsync(command, SavedOnWindows("Köln\t5 €\n\n\n", "utf-16"))).Succeeded();
+
+        var record = Assert.Single(await ReadAsync("orders"));
+        Assert.Equal(("Köln", "5 €"), (Encoding.UTF8.GetString(record.Key!), Encoding.UTF8.GetString(record.Value!)));
     }
 
     [Fact]

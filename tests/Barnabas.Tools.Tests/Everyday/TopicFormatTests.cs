@@ -278,73 +278,48 @@ public sealed class TopicFormatTests : Workstation
     }
 
     [Fact]
-    public async Task A_topic_of_mostly_plain_records_takes_text_whoever_wrote_last()
+    public async Task A_topic_of_mostly_plain_records_needs_a_flag_too()
     {
         await using var http = await ServeAsync();
         byte[] encoded = [.. await RegisterAsync("shop.Placed", RecordOf("Placed")), 2, .. "b"u8];
         await FillAsync([.. Enumerable.Repeat("plain"u8.ToArray(), 30), .. Enumerable.Repeat(encoded, 8)]);
 
-        Assert.Contains("--value-schema", await NotesAsync("produce orders -p 0", $"{Line}\n\ntext"));
+        Assert.Matches("--value-schema.*--raw", await ErrorAsync("produce orders -p 0", Line));
+        await LinesAsync("produce orders -p 0 --raw", $"{Line}\n\ntext");
 
-        Assert.Equal([Line, "", "text"], (await ReadAsync("orders"))[^3..].Select(static one => Encoding.UTF8.GetString(one.Value!)));
+        Assert.Equal([Line, "", "text"], (await ReadAsync("orders"))[38..].Select(static one => Encoding.UTF8.GetString(one.Value!)));
     }
 
     [Theory]
-    [InlineData(0, 1, "too few to overrule")]
-    [InlineData(200, 10, "too few to overrule")]
-    [InlineData(200, 19, "too few to overrule")]
-    [InlineData(200, 20, "--value-schema orders-value. Add --raw")]
-    [InlineData(1000, 500, "--value-schema orders-value. Add --raw")]
-    [InlineData(0, 20, "orders-value is not used")]
-    [InlineData(1, 60, "orders-value is not used")]
-    [InlineData(10, 30, "--value-schema orders-value. Add --raw")]
-    public async Task Only_many_plain_records_overrule_a_subject_and_none_overrules_a_lines_schema(int older, int plain, string message)
+    [InlineData(0, 1)]
+    [InlineData(200, 10)]
+    [InlineData(0, 60)]
+    public async Task Text_is_refused_if_a_subject_and_the_newest_records_disagree(int older, int plain)
     {
         await using var http = await ServeAsync();
         byte[] id = await RegisterAsync("orders-value", RecordOf("Placed"));
         byte[] encoded = [.. id, 2, .. "b"u8], text = Encoding.UTF8.GetBytes(Line);
         await FillAsync([.. Enumerable.Repeat(encoded, older), .. Enumerable.Repeat(text, plain)]);
 
-        var result = await RunAsync("produce orders -p 0", text);
+        Assert.Contains("--value-schema orders-value. Add --raw", await ErrorAsync("produce orders -p 0", Line));
+        await LinesAsync("produce orders -p 0 --raw", Line);
         await LinesAsync("produce orders -p 0 --input json", $$"""{"valueSchema":{"id":{{id[4]}}},"value":{{Line}}}""");
         await LinesAsync("produce orders -p 0 --value-schema orders-value", Line);
 
-        Assert.Contains(message, result.Error);
-        byte[][] first = message.Contains("--raw") ? [] : [message.Contains("not used") ? text : encoded];
-        Assert.Equal([.. first, encoded, encoded], (await ReadAsync("orders")).Skip(older + plain).Select(static one => one.Value));
-    }
-
-    [Theory]
-    [InlineData(false, "too few to overrule")]
-    [InlineData(true, "--value-schema orders-value. Add --raw")]
-    public async Task Plain_records_of_another_partition_count_if_they_are_newer_than_the_last_encoded_one(bool areNewer, string message)
-    {
-        await using var http = await ServeAsync();
-        byte[] encoded = [.. await RegisterAsync("orders-value", RecordOf("Placed")), 2, .. "b"u8], text = Encoding.UTF8.GetBytes(Line);
-        long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        await using var producer = Kafka.CreateProducer<byte[]?, byte[]?>();
-        await SendAsync(partition: 0, count: 200, ageMs: 2000, encoded);
-        await SendAsync(partition: 0, count: 10, ageMs: 0, text);
-        await SendAsync(partition: 1, count: 10, ageMs: areNewer ? 1000 : 3000, text);
-        await SendAsync(partition: 1, count: 50, ageMs: 0, value: null);
-
-        Assert.Contains(message, (await RunAsync("produce orders -p 0", text)).Error);
-
-        Task SendAsync(int partition, int count, int ageMs, byte[]? value) =>
-            Task.WhenAll(Enumerable.Range(0, count).Select(_ => producer.SendAsync(new("orders", partition, now - ageMs, null, value))));
+        Assert.Equal([text, encoded, encoded], (await ReadAsync("orders")).Skip(older + plain).Select(static one => one.Value));
     }
 
     [Fact]
-    public async Task A_test_record_that_a_JSON_schema_does_not_describe_does_not_overrule_it()
+    public async Task A_key_can_stay_plain_beside_an_encoded_value()
     {
         await using var http = await ServeAsync();
-        byte[] id = await RegisterAsync("orders-value", """{"type":"object","properties":{"id":{"type":"string"}}}""");
-        await FillAsync([.. "test"u8]);
+        byte[] id = await RegisterAsync("orders-value", RecordOf("Placed"));
+        await RegisterAsync("orders-key", "\"string\"");
 
-        await LinesAsync("produce orders -p 0", Line);
+        await LinesAsync("produce orders -k ann --raw --value-schema orders-value", Line);
 
-        byte[]? added = (await ReadAsync("orders"))[^1].Value;
-        Assert.Equal([.. id, .. Encoding.UTF8.GetBytes(Line)], added!);
+        var record = Assert.Single(await ReadAsync("orders"));
+        Assert.Equal([[.. "ann"u8], [.. id, 2, .. "b"u8]], new[] { record.Key, record.Value });
     }
 
     [Fact]

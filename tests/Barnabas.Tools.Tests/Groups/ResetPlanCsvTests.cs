@@ -25,6 +25,11 @@ public sealed class ResetPlanCsvTests
     [InlineData("orders,1,1200.5")]
     [InlineData("orders;1;12.000")]
     [InlineData("orders,1,1.2E+15")]
+    [InlineData("orders,1,1,200")]
+    [InlineData("orders,0,5\norders,1,1,200")]
+    [InlineData("orders,1,5\norders,1,1200")]
+    [InlineData("orders 0\norders,1,1200")]
+    [InlineData("topic,partition,offset,note\norders,0,5,5\" disk\norders,1,7,3\" disk")]
     [InlineData("orders,0,\norders,1,1200")]
     [InlineData("orders 0 5\norders,1,1200")]
     [InlineData("g,,0,5\ng,orders,1,1200")]
@@ -39,11 +44,20 @@ public sealed class ResetPlanCsvTests
         Assert.Equal("orders-0 5", Load(text, "x\ng"));
     }
 
-    private static string Load(string text, string group = "g")
+    [Fact]
+    public void Lines_of_other_groups_are_named()
+    {
+        using var notes = new StringWriter();
+
+        Assert.Equal("orders-0 5", Load("g,orders,0,5\nbilling,orders,1,7", notes: notes));
+        Assert.Contains("not used: billing", notes.ToString());
+    }
+
+    private static string Load(string text, string group = "g", TextWriter? notes = null)
     {
         using var directory = new TemporaryDirectory();
         string path = Path.Combine(directory.Path, "offsets.csv");
         File.WriteAllText(path, text);
-        return string.Join('|', ResetPlanCsv.Load(path, [group])[group].Select(static row => $"{row.Key} {row.Value}"));
+        return string.Join('|', ResetPlanCsv.Load(path, [group], notes ?? TextWriter.Null)[group].Select(static row => $"{row.Key} {row.Value}"));
     }
 }

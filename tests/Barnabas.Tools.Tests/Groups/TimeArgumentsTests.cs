@@ -16,10 +16,16 @@ public sealed class TimeArgumentsTests
     [InlineData("2026-01-31T12:00:00,05Z", 50)]
     [InlineData("2026-01-31T12:00:00.1234567", 123)]
     [InlineData("2026-01-31T12:00:00.123456789Z", 123)]
+    [InlineData("2026-01-31 12:00:00 UTC", 0)]
+    [InlineData("[2026-01-31 07:00:00,250-05:00]", 250)]
     [InlineData("2026-01-31T13:00:00+01", 0)]
     [InlineData("2026-01-31T13:30:00.250+0130", 250)]
     [InlineData("2026-01-31T06:30:00-05:30", 0)]
     public void A_time_has_any_fraction_and_any_offset(string text, long after) => Assert.Equal(Noon + after, TimeArguments.Instant("--to-datetime", text));
+
+    [Fact]
+    public void A_date_without_separators_is_not_a_timestamp() =>
+        Assert.Throws<UsageException>(static () => TimeArguments.Past("--since", "202601310500", Noon));
 
     [Theory]
     [InlineData("2026-02-30T12:00:00")]

@@ -118,15 +118,16 @@ public sealed class KeyPlacementTests
     }
 
     [Fact]
-    public void In_a_small_topic_of_another_client_a_key_stays_and_a_new_key_causes_a_warning()
+    public void In_a_small_topic_of_another_client_a_key_stays_and_a_new_key_is_not_misplaced()
     {
-        Assert.Equal(0, Count("that are small get a wrong key silently", static topic =>
+        Assert.Equal(0, Count("that are small misplace a key", static topic =>
         {
             var hashing = (KeyHashing)topic.Random.Next(1, 3);
             topic.Write(topic.Random.Next(1, 13), hashing);
             bool showsHash = !topic.Evidence.FittingAll.Contains(KeyHashing.Murmur2);
-            bool isSilent = !topic.IsHashed(topic.NewKey(), hashing) && topic.Warnings is [];
-            return !topic.IsHashed(topic.AnyKey(), hashing) || (isSilent && showsHash);
+            byte[] key = topic.NewKey();
+            bool isMisplaced = !topic.IsHashed(key, hashing) && topic.IsHashed(key, KeyHashing.Murmur2);
+            return !topic.IsHashed(topic.AnyKey(), hashing) || (isMisplaced && showsHash);
         }));
     }
 

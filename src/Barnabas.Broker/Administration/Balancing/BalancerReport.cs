@@ -1,6 +1,7 @@
 using Barnabas.Broker.History;
 using Barnabas.Broker.Metrics;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.History;
 using Microsoft.Extensions.Logging;
 
@@ -60,8 +61,8 @@ internal sealed partial class BalancerReport(NodeHistory history, ILogger logger
         }
 
         _standing = standing;
-        string summary = $"the balancer is in charge (mode {mode}), with {BalanceText.Count(round.PartitionsLeft, "partition")} "
-            + $"to move and {BalanceText.Count(round.Refusals.Count, "refusal")}";
+        string summary = $"the balancer is in charge (mode {mode}), with {Wording.Count(round.PartitionsLeft, "partition")} "
+            + $"to move and {Wording.Count(round.Refusals.Count, "refusal")}";
         _state = new State([summary], IsActive: true, round.PartitionsLeft, round.BytesLeft, round.Refusals.Count);
     }
 

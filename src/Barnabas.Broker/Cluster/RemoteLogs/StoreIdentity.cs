@@ -1,4 +1,5 @@
 using System.Text;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Layout;
@@ -31,7 +32,7 @@ internal sealed class StoreIdentity(RemoteSegments segments, RemoteMetadata meta
     public static async Task<Guid?> ReadAsync(IObjectStore store, CancellationToken cancellation)
     {
         StoredObject? stored = await store.GetAsync(Key, MaxBytes, cancellation).ConfigureAwait(false);
-        string text = stored is null ? "" : Encoding.UTF8.GetString(stored.Content.Span).TrimStart('\uFEFF').Trim();
+        string text = stored is null ? "" : Encoding.UTF8.GetString(TextFile.WithoutMark(stored.Content.Span)).Trim();
         return KafkaUuid.TryParse(text, out Guid id) ? id : null;
     }
 

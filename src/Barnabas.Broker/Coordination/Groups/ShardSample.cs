@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Barnabas.Coordination.Catalog;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Protocol.History;
 
 namespace Barnabas.Broker.Groups;
 
@@ -47,7 +48,7 @@ internal sealed class ShardSample(StrongBox<ShardSample?> spare)
 
             foreach (string name in subscribed ?? Enumerable.Empty<string>())
             {
-                if (isReported(group.Id, name) && catalog.Find(name) is { } topic)
+                if (isReported(group.Id, name) && GroupPosition.ExpectsCommits(name) && catalog.Find(name) is { } topic)
                 {
                     Topics.Add(new TopicLag(group.Id, name, topic.PartitionCount, 0..0));
                 }

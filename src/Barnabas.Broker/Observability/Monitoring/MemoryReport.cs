@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Parts;
 using Barnabas.Memory;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Monitoring;
@@ -65,13 +66,13 @@ internal sealed class MemoryReport : BackgroundPart
     {
         await RefreshAsync().ConfigureAwait(false);
         var pools = Enum.GetValues<BudgetPool>().Select(
-            pool => $"{MemoryBudget.NameOf(pool)} {MemoryBudget.Size(_memory.UsedOf(pool))} of {MemoryBudget.Size(_memory.LimitOf(pool))}");
+            pool => $"{MemoryBudget.NameOf(pool)} {Wording.Size(_memory.UsedOf(pool))} of {Wording.Size(_memory.LimitOf(pool))}");
         var holdings = _memory.Holdings().Where(held => owner.Length == 0 || held.Owner == owner).Take(MaxHoldings);
         return
         [
             ($"in use: {string.Join(", ", pools)}; {_memory.Waits} waits and {_memory.Refusals} refusals since the start", null),
             .. holdings.Select(static held =>
-                ($"{held.Owner} holds {MemoryBudget.Size(held.Bytes)} for {MemoryBudget.NameOf(held.Use)}", MemoryOwners.TopicOf(held.Owner))),
+                ($"{held.Owner} holds {Wording.Size(held.Bytes)} for {MemoryBudget.NameOf(held.Use)}", MemoryOwners.TopicOf(held.Owner))),
         ];
     }
 }

@@ -2,6 +2,7 @@ using Barnabas.Broker.Checks;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Modes;
 using Barnabas.Metadata.Status;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Broker.Status;
 
@@ -24,7 +25,7 @@ internal sealed class QuorumCheck(BrokerOptions options, QuorumMetadata metadata
                 : "Start the other controllers, and run `barnabas metadata-quorum --bootstrap-server HOST:PORT --command-config "
                     + "server.properties add-controller` on each. Remove retired controllers, and second addresses of "
                     + "the same controller, from controller.quorum.bootstrap.servers.";
-            string text = $"The quorum has {StatusWords.Counted(voters.Count, "voter")}, but {expected} controllers are configured.";
+            string text = $"The quorum has {Wording.Count(voters.Count, "voter")}, but {expected} controllers are configured.";
             inspection.Report(ProblemKind.VotersMissing.Of(text, fix));
         }
     }

@@ -1,7 +1,7 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Backups;
@@ -31,10 +31,7 @@ internal sealed partial class BackupJson : JsonSerializerContext
     public static T Parse<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type)
         where T : BackupDocument
     {
-        json = BackupCompression.Expand(json);
-
-        // An editor may have added it.
-        json = json.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
+        json = TextFile.WithoutMark(BackupCompression.Expand(json));
         Check(json);
         return JsonSerializer.Deserialize(json, type)!;
     }

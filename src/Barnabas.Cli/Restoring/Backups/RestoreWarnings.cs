@@ -2,6 +2,7 @@ using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Topics;
 using Barnabas.Metadata;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Storage.Tiering.Catalog;
 using Barnabas.Storage.Tiering.Layout;
 
@@ -29,7 +30,7 @@ internal static class RestoreWarnings
         let segments = facts.Stored.GetValueOrDefault((partition.Log.TopicId, partition.Log.Partition))?.Segments ?? []
         let count = segments.Count(one => one.EndOffset >= partition.Log.Start && partition.History.AgreedEnd(one) <= one.EndOffset)
         where count > 0
-        select $"{partition.Report.Topic}-{partition.Log.Partition} has {RestoreWords.Count(count, "segment")} with records that an "
+        select $"{partition.Report.Topic}-{partition.Log.Partition} has {Wording.Count(count, "segment")} with records that an "
             + "unclean election or an earlier restore discarded. Those records are not restored.";
 
     /// <summary>A restored cluster reads the segments in place. In a copy of a topic, a hole is only a gap in the offsets.</summary>
@@ -152,12 +153,12 @@ internal static class RestoreWarnings
         if (old.Topics.Any(topic => topic.Partitions.Any(partition => partition.Replicas.Count > restored.Brokers.Count)))
         {
             yield return $"Some partitions get fewer replicas than they had, "
-                + $"because the new cluster has {RestoreWords.Count(restored.Brokers.Count, "broker")}.";
+                + $"because the new cluster has {Wording.Count(restored.Brokers.Count, "broker")}.";
         }
 
         if (facts.IncompleteSegments > 0)
         {
-            string segments = RestoreWords.Count(facts.IncompleteSegments, "segment");
+            string segments = Wording.Count(facts.IncompleteSegments, "segment");
             yield return $"The restore ignores {segments} without a manifest. An unfinished upload or deletion leaves such objects behind.";
         }
 

@@ -1,13 +1,12 @@
 using System.Globalization;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Cli.Restoring.Backups;
 
 /// <summary>Phrases for the messages of a restore. Pure.</summary>
 internal static class RestoreWords
 {
-    public static string Count(long count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
-
-    public static string Brokers(IReadOnlyList<int> ids) => $"{(ids.Count == 1 ? "broker" : "brokers")} {string.Join(", ", ids)}";
+    public static string Brokers(IReadOnlyList<int> ids) => $"{Wording.Plural(ids.Count, "broker")} {string.Join(", ", ids)}";
 
     /// <summary>The time as <c>--at</c> takes it. It is rounded up, so that it selects the point of that time and not the one before.</summary>
     public static string At(long ms) => Time(ms + 999).Replace(" UTC", "Z", StringComparison.Ordinal).Replace(' ', 'T');

@@ -3,6 +3,7 @@ using System.Globalization;
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Cli.Restoring.Backups;
 
@@ -67,7 +68,7 @@ internal static class RestoredRetention
             {
                 string delay = $"{TieredStorageConfigs.RemoteLogManagerTaskIntervalMs.Name}=86400000"
                     + (packed > 0 ? $" and {LogsConfigs.LogInitialTaskDelayMs.Name}=86400000" : "");
-                yield return $"Retention deletes {RestoreWords.Count(tiered + packed, "offset")} of {topic.Name} right after the start. "
+                yield return $"Retention deletes {Wording.Count(tiered + packed, "offset")} of {topic.Name} right after the start. "
                     + $"To prevent that, start the brokers with {delay}, raise the topic's retention.ms, "
                     + "and then restart the brokers without those settings.";
             }

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Backups;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.Cli.Restoring.Backups;
@@ -54,7 +55,7 @@ internal sealed class TopicSearch(PointHistory history, RestoreRequest request, 
     private static string Describe(Found found)
     {
         var logs = found.Point.Logs.Where(log => log.TopicId == found.TopicId);
-        string offsets = RestoreWords.Count(logs.Sum(static log => log.Copy.End - log.Copy.Start), "offset");
+        string offsets = Wording.Count(logs.Sum(static log => log.Copy.End - log.Copy.Start), "offset");
         return $"Another version of the topic, with {offsets} as of {RestoreWords.Time(found.Point.TakenAtMs)}, "
             + $"can be restored with --point {found.Point.Round}.";
     }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Barnabas.Client.Serialization;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Client.Records.Serialization;
 
@@ -23,12 +24,7 @@ internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type) : IDeserialize
             return default;
         }
 
-        if (bytes.StartsWith(Encoding.UTF8.Preamble))
-        {
-            bytes = bytes[Encoding.UTF8.Preamble.Length..];
-        }
-
-        bytes = Respelling.Apply(bytes);
+        bytes = Respelling.Apply(TextFile.WithoutMark(bytes));
         try
         {
             T? value = type is JsonTypeInfo<T> same ? JsonSerializer.Deserialize(bytes, same) : (T?)JsonSerializer.Deserialize(bytes, type);

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Metadata.Znodes.Formats;
 
@@ -13,8 +14,8 @@ internal static class ZnodeJson
 {
     private static readonly JsonSerializerOptions AsKafka = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Skips a byte order mark, which a tool may have copied from a file.</summary>
-    public static JsonObject Parse(byte[] data) => JsonNode.Parse(Encoding.UTF8.GetString(data).TrimStart('\uFEFF')) as JsonObject ?? throw new FormatException("It is not a JSON object.");
+    public static JsonObject Parse(byte[] data) =>
+        JsonNode.Parse(Encoding.UTF8.GetString(TextFile.WithoutMark(data))) as JsonObject ?? throw new FormatException("It is not a JSON object.");
 
     public static byte[] ToBytes(JsonObject json) => Encoding.UTF8.GetBytes(json.ToJsonString(AsKafka));
 

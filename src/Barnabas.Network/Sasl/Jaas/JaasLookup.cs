@@ -1,4 +1,5 @@
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Network.Sasl.Jaas;
 
@@ -64,7 +65,7 @@ internal static class JaasLookup
         string path = FileUrl.PathOf(location) ?? location;
         try
         {
-            var sections = JaasParser.ParseFile(File.ReadAllText(path), path, properties);
+            var sections = JaasParser.ParseFile(TextFile.Read(path), path, properties);
             return names.Select(name => sections.GetValueOrDefault(name)).FirstOrDefault(static section => section is not null);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

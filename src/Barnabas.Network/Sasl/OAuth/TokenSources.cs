@@ -1,5 +1,5 @@
-using System.Text;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Network.Sasl.OAuth;
 
@@ -38,6 +38,6 @@ internal static class TokenSources
 
         // The file is read for each login, because another process replaces it.
         var extensions = settings.Jaas.WithPrefix(ExtensionPrefix);
-        return async cancellation => new(Encoding.UTF8.GetString(await endpoint.GetAsync(cancellation).ConfigureAwait(false)).TrimStart('\uFEFF').Trim(), null, extensions);
+        return async cancellation => new(TextFile.Decode(await endpoint.GetAsync(cancellation).ConfigureAwait(false)).Trim(), null, extensions);
     }
 }

@@ -2,6 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Barnabas.Network.Security;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Network.Tls.Stores;
 
@@ -46,7 +47,7 @@ internal sealed class Store
         try
         {
             byte[] bytes = SmallFile.Read(path);
-            return bytes.Length > 0 ? new(settings, key, bytes, SmallFile.TextOf(bytes)) : throw new SettingException($"{settings.Describe(key)} is empty: copy or export it again.");
+            return bytes.Length > 0 ? new(settings, key, bytes, TextFile.Skim(bytes)) : throw new SettingException($"{settings.Describe(key)} is empty: copy or export it again.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Schemas.Languages.Json;
 
@@ -68,7 +69,7 @@ internal sealed class JsonSchema : ParsedSchema
     /// <summary>Does not validate: serializers need not, and a record that breaks its schema is one that people want to see.</summary>
     public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
     {
-        payload = payload.StartsWith(Encoding.UTF8.Preamble) ? payload[Encoding.UTF8.Preamble.Length..] : payload;
+        payload = TextFile.WithoutMark(payload);
         CheckSize(payload.Length);
         JsonText.CheckValue(payload, JsonCommentHandling.Disallow);
         JsonElement.Parse(payload, new JsonDocumentOptions { MaxDepth = SchemaLimits.MaxDepth }).WriteTo(json);

@@ -14,6 +14,9 @@ internal sealed record Violation(FieldPath Path, JsonElement Value, Func<string>
 /// <summary>Checks values against a schema within a budget of steps. <c>format</c> is only an annotation, as the specification has it.</summary>
 internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
 {
+    /// <summary>Of the schema that was checked last, including its parts.</summary>
+    private string? _format;
+
     /// <summary>Null if the value fits.</summary>
     public Violation? Validate(SchemaNode schema, JsonElement value) => Descend(schema, value, FieldPath.Root);
 
@@ -44,6 +47,7 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
             JsonValueKind.Object => CheckObject(schema, at),
             _ => null,
         };
+        _format = schema.Format ?? _format;
         if (violation is null && outer.Evaluated is not null)
         {
             outer.Evaluated.UnionWith(at.Evaluated!);
@@ -115,9 +119,16 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
     {
         int fitting = 0;
         List<Violation> near = [];
+        HashSet<string>? formats = null;
         foreach (SchemaNode alternative in alternatives)
         {
+            _format = null;
             Violation? violation = Check(alternative, at);
+            if (violation is null && _format is not null && at.Value.ValueKind == JsonValueKind.String)
+            {
+                (formats ??= []).Add(_format);
+            }
+
             if (violation is null && ++fitting == 1 && keyword == "anyOf" && at.Evaluated is null)
             {
                 break;
@@ -129,7 +140,8 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
             }
         }
 
-        return fitting > 1 && keyword == "oneOf" ? at.Fails(() => $"fits {fitting} alternatives of oneOf, and must fit only one")
+        // Formats are not checked, but a string is taken to have only one, such as date or date-time.
+        return fitting > 1 && keyword == "oneOf" && formats?.Count != fitting ? at.Fails(() => $"fits {fitting} alternatives of oneOf, and must fit only one")
             : fitting > 0 || alternatives.Count == 0 ? null
             : near is [Violation only] ? only
             : at.Fails(() => $"fits no alternative of {keyword}");

@@ -15,6 +15,7 @@ internal sealed class KeywordReader(JsonSchemaParser parser, SchemaLocation sche
     public void ReadAnnotations(SchemaNode node)
     {
         node.HasDefault = Get("default") is not null;
+        node.Format = Get("format")?.Value is { ValueKind: JsonValueKind.String } format ? format.GetString() : null;
         _ = Text("title");
         _ = Text("description");
         foreach (SchemaLocation definition in Members("definitions").Concat(Members("$defs")).Select(static member => member.Value))

@@ -40,6 +40,9 @@ internal sealed class SchemaNode
 
     public bool HasDefault { get; set; }
 
+    /// <summary>The <c>format</c>, which is an annotation.</summary>
+    public string? Format { get; set; }
+
     public IReadOnlyList<NumberBound> Bounds { get; set; } = [];
 
     public JsonNumber? MultipleOf { get; set; }

@@ -1,6 +1,6 @@
 using System.Buffers;
-using System.Text;
 using System.Text.Json;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Tiering.Stores;
 
@@ -47,9 +47,7 @@ internal static class StoreClaims
     {
         try
         {
-            ReadOnlySpan<byte> preamble = Encoding.UTF8.Preamble;
-            using var json = JsonDocument.Parse(content.Span.StartsWith(preamble) ? content[preamble.Length..] : content);
-            JsonElement root = json.RootElement;
+            var root = JsonElement.Parse(TextFile.WithoutMark(content.Span));
             int format = root.GetProperty("format").GetInt32();
             return format == Format
                 ? new StoreOwner(root.GetProperty("clusterId").GetString() ?? "", KafkaUuid.Parse(root.GetProperty("metadataTopicId").GetString()))

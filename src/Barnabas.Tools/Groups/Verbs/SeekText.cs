@@ -1,4 +1,5 @@
 using Barnabas.Operations.Offsets;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Presenting;
 
 namespace Barnabas.Tools.Groups.Verbs;
@@ -14,9 +15,9 @@ internal static class SeekText
     public static string EffectOf(SeekStep[] steps) => (Skipped(steps), Repeated(steps)) switch
     {
         (0, 0) => "neither skip nor repeat records",
-        (var skipped, 0) => $"skip {Counted.Of(skipped, "record")}",
-        (0, var repeated) => $"handle {Counted.Of(repeated, "record")} again",
-        var (skipped, repeated) => $"skip {Counted.Of(skipped, "record")}, and handle {Counted.Of(repeated, "record")} again",
+        (var skipped, 0) => $"skip {Wording.Count(skipped, "record")}",
+        (0, var repeated) => $"handle {Wording.Count(repeated, "record")} again",
+        var (skipped, repeated) => $"skip {Wording.Count(skipped, "record")}, and handle {Wording.Count(repeated, "record")} again",
     };
 
     public static Listing ListingOf(SeekStep[] steps)

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Barnabas.Client;
 using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Mirroring.Clusters;
 using Barnabas.Tools.Mirroring.Comparing;
-using Barnabas.Tools.Presenting;
 
 namespace Barnabas.Tools.Mirroring.Copying;
 
@@ -129,12 +129,12 @@ internal sealed class MirrorComparison(MirrorSession session, IMirrorSource sour
         bool isFollowing = pair.Progress is { WasComplete: true } && session.Clock.Now.WallMs - pair.Progress.SinceMs <= session.Timing.MaxWaitMs;
         if (isMirrored && pair.Behind > 0 && !isFollowing)
         {
-            Add(DifferenceKind.Stale, $"{partition} is {Counted.Of(pair.Behind, "offset")} behind the source: let 'barnabas mirror run' catch up.");
+            Add(DifferenceKind.Stale, $"{partition} is {Wording.Count(pair.Behind, "offset")} behind the source: let 'barnabas mirror run' catch up.");
         }
 
         if (pair.Progress is { Missed: > 0 and var missed })
         {
-            string sentence = $"{partition} lacks {Counted.Of(missed, "offset")} that the source deleted before they were copied.";
+            string sentence = $"{partition} lacks {Wording.Count(missed, "offset")} that the source deleted before they were copied.";
             found.Add(new MirrorDifference(DifferenceKind.Records, plan.Name, sentence) { IsAccepted = true });
         }
 

@@ -1,5 +1,5 @@
 using Barnabas.Protocol.Copying;
-using Barnabas.Tools.Presenting;
+using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Tools.Mirroring.Copying;
 
@@ -25,7 +25,7 @@ internal static class TopicDifferences
         int wanted = plan.Source!.ReplicationFactor;
         if (plan.Copy!.ReplicationFactor < wanted)
         {
-            string fewer = $"{plan.Name} has {Counted.Of(plan.Copy.ReplicationFactor, "replica")} here, but {wanted} in the source.";
+            string fewer = $"{plan.Name} has {Wording.Count(plan.Copy.ReplicationFactor, "replica")} here, but {wanted} in the source.";
             return Weaker(fewer, "Add replicas with 'barnabas reassign-partitions'", isChosen: plan.Copy.ReplicationFactor >= plan.Brokers);
         }
 

@@ -3,6 +3,7 @@ using Barnabas.Client;
 using Barnabas.Client.Copying;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Registry;
@@ -70,7 +71,7 @@ internal sealed class FailoverVerb(MirrorEnvironment environment) : MirrorVerb(e
 
         run.Results.Tell(run.Has(Execute)
             ? ["Mirroring has ended, and these topics now accept producers. Keep clients away from the old cluster, and start them on this one."]
-            : [.. incomplete, $"--execute would open {Counted.Of(copying.Length, "topic")} to producers. "
+            : [.. incomplete, $"--execute would open {Wording.Count(copying.Length, "topic")} to producers. "
                 + "Records after these end offsets would be missing."]);
         run.Results.Tell("Users, ACLs and quotas are not mirrored: clients can only use those that this cluster has.");
         return 0;

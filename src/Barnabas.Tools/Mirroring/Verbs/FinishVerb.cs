@@ -2,7 +2,7 @@ using System.CommandLine;
 using Barnabas.Client;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
-using Barnabas.Tools.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Mirroring.Clusters;
 using Barnabas.Tools.Mirroring.Copying;
@@ -40,7 +40,7 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
 
     protected override async Task<int> RunAsync(Invocation run, MirrorSession session)
     {
-        var throttle = new ReadThrottle(session.Clock, Quantities.Rate(run, Throttle));
+        var throttle = new ReadThrottle(session.Clock, Units.Rate(run, Throttle));
         await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
         await session.Destination.RequireSupportAsync().ConfigureAwait(false);
         var plans = (await Survey.TakeAsync(session, source, flags: null).ConfigureAwait(false)).RequireTopics(source).Plans;
@@ -84,7 +84,7 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
 
     /// <summary>The source leaves out the groups that the user cannot describe, so only the operator can tell that some are missing.</summary>
     private static string VisibleGroups(int count) =>
-        $"The source shows this user {Counted.Of(count, "group")} with offsets in these topics. "
+        $"The source shows this user {Wording.Count(count, "group")} with offsets in these topics. "
             + "Groups that the user may not describe are not copied.";
 
     private static async Task ResetOffsetsAsync(MirrorSession session, GroupComparison groups)
@@ -130,7 +130,7 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
         var ofEnded = result.Logs.Where(static log => log.Pair.Plan.Action == TopicAction.Ended).SelectMany(static log => log.Differences);
         RequireNone(run, [.. Lasting(run, result, topics.Select(static topic => topic.Key)), .. ofEnded.Select(AfterEnd)], "--execute would fail.");
         run.Results.Tell(
-            $"--execute would wait for the source's clients to stop, copy the rest, and open {Counted.Of(listing.Rows.Count, "topic")} to producers.",
+            $"--execute would wait for the source's clients to stop, copy the rest, and open {Wording.Count(listing.Rows.Count, "topic")} to producers.",
             "Records that are written here afterwards can be mirrored back only to a Barnabas cluster.",
             VisibleGroups(result.Groups.OfSource.Length),
             NotCopied);
@@ -141,7 +141,7 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
     {
         MirrorTiming timing = session.Timing;
         timing = timing with { RoundMs = Math.Max(timing.TickMs, Math.Min(timing.RoundMs, timing.StandstillMs / RoundsPerStandstill)) };
-        await using var mirror = new Mirror(session with { Timing = timing }, source, flags: null, Quantities.Rate(run, Throttle));
+        await using var mirror = new Mirror(session with { Timing = timing }, source, flags: null, Units.Rate(run, Throttle));
         await mirror.StartAsync().ConfigureAwait(false);
         var rules = new FinishRules(timing, session.Clock.Now.ElapsedMs);
         HashSet<string> told = [];
@@ -149,7 +149,7 @@ internal sealed class FinishVerb(MirrorEnvironment environment) : MirrorVerb(env
         {
             if (rules.HasTimedOut(session.Clock.Now.ElapsedMs))
             {
-                throw new ToolException([.. Few(obstacles), $"Gave up after {Duration(timing.MaxWaitMs / 1000)} without progress. {Unchanged}"]);
+                throw new ToolException([.. Few(obstacles), $"Gave up after {Wording.Duration(timing.MaxWaitMs / 1000)} without progress. {Unchanged}"]);
             }
 
             run.Results.Tell(Few(obstacles.Where(told.Add).Select(static obstacle => $"Waiting: {obstacle}")));

@@ -17,8 +17,7 @@ internal sealed class LostRecords(string directory, TopicPartition partition, Ac
 {
     private const int BufferBytes = 64 << 10;
 
-    private static readonly JsonRecordFormatter Formatter = new(new Dictionary<string, string>());
-
+    private readonly JsonRecordFormatter _formatter = new(new Dictionary<string, string>(), isForTerminal: false);
     private readonly ArrayBufferWriter<byte> _lines = new();
     private FileStream? _file;
 
@@ -54,7 +53,7 @@ internal sealed class LostRecords(string directory, TopicPartition partition, Ac
             Value = record.Value?.ToArray(),
             Headers = headers,
         };
-        Formatter.Write(line, _lines);
+        _formatter.Write(line, _lines);
         if (_lines.WrittenCount >= BufferBytes)
         {
             Guarded(directory, Flush);

@@ -102,13 +102,6 @@ internal abstract class MirrorVerb : Tool
         }
     }
 
-    protected static string Duration(long seconds) => seconds switch
-    {
-        < 120 => $"{seconds} s",
-        < 7200 => $"{seconds / 60} min",
-        _ => $"{seconds / 3600} h {seconds / 60 % 60} min",
-    };
-
     protected abstract Task<int> RunAsync(Invocation run, MirrorSession session);
 
     /// <summary>Whether the destination may be a read-only profile.</summary>

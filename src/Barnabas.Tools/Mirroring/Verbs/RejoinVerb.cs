@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client;
 using Barnabas.Protocol.Copying;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Mirroring.Clusters;
 using Barnabas.Tools.Mirroring.Comparing;
@@ -152,7 +153,7 @@ internal sealed class RejoinVerb : MirrorVerb
             from plan in plans
             let count = verdicts[plan.Name].Sum(static verdict => verdict.Unexpired)
             where count > 0 && WasOriginal(plan.Copy!) && !KeepsHistory(plan, verdicts) && !session.Accepts(History, plan.Name)
-            select $"{plan.Name} would lose {Counted.Of(count, "old record")} that the source no longer has. "
+            select $"{plan.Name} would lose {Wording.Count(count, "old record")} that the source no longer has. "
                 + $"To keep them only in files, add --accept {History}:{plan.Name}. To leave the topic as it is, add --exclude {plan.Name}.");
         if (losses.Count > 0)
         {
@@ -226,7 +227,7 @@ internal sealed class RejoinVerb : MirrorVerb
         }
 
         run.Results.Tell(verdicts.SelectMany(static topic => topic).Where(static verdict => verdict.File is not null)
-            .Select(static verdict => $"Saved {Counted.Of(verdict.Lost, "record")} in {verdict.File}."));
+            .Select(static verdict => $"Saved {Wording.Count(verdict.Lost, "record")} in {verdict.File}."));
         run.Results.Tell(Few(plans.Where(plan => plan.IsCompacted && verdicts[plan.Name].Any(static verdict => verdict.Lost > 0))
             .Select(static plan => $"{plan.Name} is compacted, so the source may have newer values for the saved keys. "
                 + "Review the saved records before you send them again.")));

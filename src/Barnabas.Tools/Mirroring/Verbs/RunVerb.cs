@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Copying;
-using Barnabas.Tools.Balancing;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Mirroring.Clusters;
 using Barnabas.Tools.Mirroring.Copying;
@@ -44,7 +44,7 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
 
     protected override void CheckFlags(Invocation run)
     {
-        _bytesPerSecond = Quantities.Rate(run, Throttle);
+        _bytesPerSecond = Units.Rate(run, Throttle);
         _flags = new SettingFlags(SettingsOf(run, Config), SettingsOf(run, FallbackConfig), run.Has(ForgetConfig));
         if (_flags.Overrides.ContainsKey(MirrorSetting.Key) || _flags.Fallbacks.ContainsKey(MirrorSetting.Key))
         {
@@ -112,7 +112,7 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
         if (topics.Length > 0)
         {
             int partitions = topics.Sum(static plan => (plan.Source ?? plan.Copy)!.Leaders.Count);
-            run.Results.Tell($"Copying {Counted.Of(topics.Length, "topic")} with {Counted.Of(partitions, "partition")}.");
+            run.Results.Tell($"Copying {Wording.Count(topics.Length, "topic")} with {Wording.Count(partitions, "partition")}.");
             run.Results.Tell(Few(topics.Where(static plan => plan.IsOriginal).Select(static plan => $"{plan.Name} keeps its own settings and old records.")));
             var first = new FirstCopy(session.Timing.RoundMs);
             do
@@ -234,9 +234,9 @@ internal sealed class RunVerb(MirrorEnvironment environment) : MirrorVerb(enviro
             _toldMs = nowMs;
             double seconds = (nowMs - first.AtMs) / 1000.0;
             long done = Math.Max(0, first.Lag - lag);
-            string rate = TableListing.Bytes((mirror.Bytes - first.Bytes) / seconds);
-            string left = done > 0 ? $"about {Duration((long)Math.Ceiling(seconds * lag / done))}" : "an unknown time";
-            return [$"Copied {TableListing.Bytes(mirror.Bytes)}, {(int)(100.0 * done / first.Lag)} %, at {rate}/s. {Counted.Of(lag, "offset")} and {left} to go."];
+            string rate = Wording.Size((mirror.Bytes - first.Bytes) / seconds);
+            string left = done > 0 ? $"about {Wording.Duration((long)Math.Ceiling(seconds * lag / done))}" : "an unknown time";
+            return [$"Copied {Wording.Size(mirror.Bytes)}, {(int)(100.0 * done / first.Lag)} %, at {rate}/s. {Wording.Count(lag, "offset")} and {left} to go."];
         }
     }
 }

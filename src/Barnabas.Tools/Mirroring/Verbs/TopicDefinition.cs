@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Barnabas.Protocol.Configuration;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Mirroring.Verbs;
@@ -25,7 +26,7 @@ internal sealed record TopicDefinition(
                 return null;
             }
 
-            using var document = JsonDocument.Parse(File.ReadAllText(path));
+            using var document = JsonDocument.Parse(TextFile.Read(path));
             JsonElement root = document.RootElement;
             int[][] replicas = [.. root.GetProperty("replicas").EnumerateArray().Select(
                 static brokers => brokers.EnumerateArray().Select(static broker => broker.GetInt32()).ToArray())];

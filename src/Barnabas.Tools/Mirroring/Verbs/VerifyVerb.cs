@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Barnabas.Tools.Balancing;
+using Barnabas.Protocol.Diagnostics;
+using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Mirroring.Clusters;
 using Barnabas.Tools.Mirroring.Comparing;
 using Barnabas.Tools.Mirroring.Copying;
@@ -23,7 +24,7 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
 
     protected override async Task<int> RunAsync(Invocation run, MirrorSession session)
     {
-        var throttle = new ReadThrottle(session.Clock, Quantities.Rate(run, Throttle));
+        var throttle = new ReadThrottle(session.Clock, Units.Rate(run, Throttle));
         await using IMirrorSource source = await OpenSourceAsync(run).ConfigureAwait(false);
         Survey survey = (await Survey.TakeAsync(session, source, flags: null).ConfigureAwait(false)).RequireTopics(source);
         var gate = new Lock();
@@ -53,7 +54,7 @@ internal sealed class VerifyVerb(MirrorEnvironment environment) : MirrorVerb(env
                 if (now.ElapsedMs - toldMs >= session.Timing.RoundMs)
                 {
                     toldMs = now.ElapsedMs;
-                    Warn(run, [$"Compared {TableListing.Bytes(total)} so far."]);
+                    Warn(run, [$"Compared {Wording.Size(total)} so far."]);
                 }
             }
         }

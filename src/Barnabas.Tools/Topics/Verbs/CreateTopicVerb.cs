@@ -3,9 +3,9 @@ using System.CommandLine;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Operations.Settings;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
-using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Topics.Verbs;
@@ -66,7 +66,7 @@ internal sealed class CreateTopicVerb : Tool
 
         CreatedTopic created = outcome.EnsureSuccess();
         run.Results.Tell(created is { Partitions: { } partitions, ReplicationFactor: { } replicas }
-            ? $"Created topic {topic.Name} with {Counted.Of(partitions, "partition")} and {Counted.Of(replicas, "replica")}."
+            ? $"Created topic {topic.Name} with {Wording.Count(partitions, "partition")} and {Wording.Count(replicas, "replica")}."
             : $"Created topic {topic.Name}.");
         run.Report(topic.Name, ValueOf(Retention.Time) is null ? "exists now" : $"{Retention.Of(ValueOf)}");
         return 0;

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Operations.Topics;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.CommandLine;
-using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Topics.Verbs;
@@ -43,7 +43,7 @@ internal sealed class EmptyTopicVerb : Tool
         run.Report(topic.Name, kept switch
         {
             0 => "is empty",
-            { } records => $"still has {Counted.Of(records, "record")} that arrived while the command ran",
+            { } records => $"still has {Wording.Count(records, "record")} that arrived while the command ran",
             null => "still has any records that arrived while the command ran",
         });
         KnownTopic.Advise(run, point?.AdviceAfterEmptying(run.Parsed.Repeat(Connection.All)));

@@ -6,8 +6,8 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Operations.Settings;
 using Barnabas.Operations.Topics;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.CommandLine;
-using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Topics.Verbs;
@@ -52,7 +52,7 @@ internal sealed class SetTopicVerb : Tool
         var changes = TopicSettings.Parse(run.Get(Settings));
         int? partitions = changes.Remove(Partitions, out string? text) ? CountOf(text, topic) : null;
         bool grows = partitions > topic.Partitions.Length;
-        if (grows && await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false) != Counted.Of(0, "record"))
+        if (grows && await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false) != Wording.Count(0, "record"))
         {
             await Confirmation.RequireAsync(
                 run, $"sends the keys of {topic.Name} to other partitions than their older records, and cannot be undone")
@@ -72,7 +72,7 @@ internal sealed class SetTopicVerb : Tool
                 (await admin.CreatePartitionsAsync(request, null, run.Cancellation).ConfigureAwait(false))[topic.Name].EnsureSuccess();
             }
 
-            run.Report(topic.Name, $"has {Counted.Of(count, "partition")}");
+            run.Report(topic.Name, $"has {Wording.Count(count, "partition")}");
         }
 
         return 0;
@@ -130,7 +130,7 @@ internal sealed class SetTopicVerb : Tool
         }
         else if (stake is { KeepsLess: true, Records: not 0 })
         {
-            string records = stake.Records is { } count ? $"about {Counted.Of(count, "record")}" : "an unknown number of records";
+            string records = stake.Records is { } count ? $"about {Wording.Count(count, "record")}" : "an unknown number of records";
             await Confirmation.RequireAsync(run, $"can delete {records} of {name}").ConfigureAwait(false);
         }
 

@@ -53,14 +53,11 @@ internal static class TopicSettings
             return name;
         }
 
-        if (value is "default" or "forever" or "-1" || Units.Milliseconds(value) is not null)
-        {
-            return $"{name}.ms";
-        }
-
-        // An m alone could mean minutes, months or megabytes, and a wrong guess deletes records.
-        return Units.Bytes(value) is not null && !value.EndsWith("m", StringComparison.OrdinalIgnoreCase)
-            ? $"{name}.bytes"
+        // 5m is both a duration and a size.
+        bool isTime = value is "default" or "forever" or "-1" || Units.Milliseconds(value) is not null;
+        bool isSize = Units.Bytes(value) is not null;
+        return isTime != isSize && !value.EndsWith('M')
+            ? $"{name}.{(isTime ? "ms" : "bytes")}"
             : throw new UsageException($"{name} is '{value}': write forever, default, or a time or size such as 10min, 7d or 2GiB.");
     }
 

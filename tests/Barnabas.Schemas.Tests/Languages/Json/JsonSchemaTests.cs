@@ -89,6 +89,7 @@ public sealed class JsonSchemaTests
     [InlineData("{'dependencies':{'a':['b'],'c':{'minProperties':2}}}", "{'a':1,'b':1}", "{'c':1}", "needs at least 2")]
     [InlineData("{'anyOf':[{'type':'null'},{'type':'object','required':['a']}]}", "null", "{}", "lacks the required property 'a'")]
     [InlineData("{'oneOf':[{'minimum':1},{'maximum':2}]}", "0", "1", "fits 2 alternatives")]
+    [InlineData("{'oneOf':[{'format':'date'},{'format':'date-time'}]}", "'2026-01-31'", "1", "fits 2 alternatives")]
     [InlineData("{'if':{'minimum':0},'then':{'not':{'const':1}},'else':false}", "2", "1", "\"not\"")]
     [InlineData("{'anyOf':[{'properties':{'a':{'const':1}}},true],'unevaluatedProperties':false}", "{'a':1}", "{'a':2}", "has the property 'a'")]
     [InlineData("{'allOf':[{'prefixItems':[true]}],'unevaluatedItems':false}", "[1]", "[1,2]", "At $[1]")]

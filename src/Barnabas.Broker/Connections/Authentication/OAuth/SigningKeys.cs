@@ -1,9 +1,9 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Barnabas.Broker.Background;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.OAuth;
+using Barnabas.Protocol.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
 using static Barnabas.Broker.Configuration.Definitions.SaslConfigs;
@@ -108,7 +108,7 @@ internal sealed class SigningKeys
         try
         {
             // An empty set counts: the provider has withdrawn its keys.
-            string text = Encoding.UTF8.GetString(json).TrimStart('\uFEFF');
+            string text = TextFile.Decode(json);
             return JsonNode.Parse(text) is JsonObject set && set["keys"] is JsonArray
                 ? [.. new JsonWebKeySet(text).Keys.Select(static key => new SigningKey(key))]
                 : throw new IOException(problem);
