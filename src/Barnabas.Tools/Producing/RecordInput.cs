@@ -58,8 +58,8 @@ internal sealed class RecordInput(Stream stream)
         int taken = found < 0 ? line.Length : line.Length + (Unread[line.Length..].StartsWith("\r\n"u8) ? 2 : 1);
         _start += taken;
 
-        // UTF-16 without a mark has single zeros, and the prefix of a schema has several in a row.
-        if (!KeepsBytes && (!Utf8.IsValid(line) || (line.Contains((byte)0) && line.IndexOf("\0\0"u8) < 0)))
+        // A line of UTF-16 without a mark ends with a zero. An encoded record may too, but its prefix has several in a row.
+        if (!KeepsBytes && (!Utf8.IsValid(line) || (line.EndsWith((byte)0) && line.IndexOf("\0\0"u8) < 0)))
         {
             throw new FormatException("it is not text in UTF-8: save the file as UTF-8. 'barnabas produce --raw' sends any bytes.");
         }

@@ -94,7 +94,7 @@ public sealed class RoundTripTests : Workstation
     }
 
     [Fact]
-    public async Task A_topic_of_plain_records_gets_text_unless_the_registry_is_named()
+    public async Task A_topic_of_plain_records_gets_text_with_raw_and_a_schema_if_the_registry_is_named()
     {
         const string Line = """{"item":"pen"}""";
         await using var http = await ServeAsync();
@@ -103,10 +103,10 @@ public sealed class RoundTripTests : Workstation
         byte[] encoded = [.. await RegisterAsync("orders-value", Json), .. Utf8(Line)];
         byte[] key = [.. await RegisterAsync("orders-key", "\"string\""), 6, .. "ann"u8];
 
-        var plain = (await RunAsync("produce orders -p 1 -k ann", Utf8(Line))).Succeeded();
-        Assert.Matches("orders-value is not used.*--schema-registry", plain.Error);
+        Assert.Contains("although orders-value exists", await ErrorAsync("produce orders -p 1 -k ann", Line));
+        var plain = (await RunAsync("produce orders -p 1 -k ann --raw --key-schema orders-key", Utf8(Line))).Succeeded();
         Assert.Equal("Encoded with version 1 of orders-key.", plain.Lines[^1]);
-        await LinesAsync("produce orders -p 1 --input json", $$"""{"value":{{Line}}}""");
+        await LinesAsync("produce orders -p 1 --input json --raw", $$"""{"value":{{Line}}}""");
         string[] named = await LinesAsync($"produce orders -p 1 --schema-registry http://{_address} --output json", Line);
         Assert.Equal("version 1 of orders-value", (string?)JsonNode.Parse(string.Concat(named))![0]!["schemas"]![0]);
         Assert.Equal("Encoded with version 1 of orders-value.", (await LinesAsync("produce orders -p 1", Line))[^1]);
