@@ -44,7 +44,7 @@ internal static class ResetPlanCsv
             if (group is null || fields[^3] is "" || Whole(fields[^2]) is not (>= 0 and <= int.MaxValue and long partition)
                 || Whole(fields[^1]) is not { } offset)
             {
-                throw row.Refusal(path, $"is not {form}");
+                throw row.Refusal(path, $"is not {form}, with whole numbers in plain digits");
             }
 
             plans.TryAdd(group, []);
@@ -89,11 +89,15 @@ internal static class ResetPlanCsv
         var options = new SepReaderOptions(new Sep(separator)) { HasHeader = false, DisableColCountCheck = true, Unescape = true, Trim = SepTrim.Outer };
         using var reader = options.FromText(text);
         List<Row> rows = [];
+        int line = 1;
         foreach (var row in reader)
         {
             // A trailing comma, as spreadsheets write it, does not start another cell.
             string[] cells = Array.ConvertAll(row[..].ToStringsArray(), static cell => cell.Trim());
-            rows.Add(new Row(row.LineNumberFrom, cells[..(Array.FindLastIndex(cells, static cell => cell != "") + 1)]));
+            rows.Add(new Row(line, cells[..(Array.FindLastIndex(cells, static cell => cell != "") + 1)]));
+
+            // Sep's own line numbers are too high in a file without a header.
+            line += 1 + cells.Sum(static cell => cell.AsSpan().Count('\n'));
         }
 
         return rows.FindAll(static row => row.Cells is not []);

@@ -156,9 +156,8 @@ internal sealed class ConsoleProducerTool : Tool
     {
         try
         {
-            return input.ReadLine() is not { } line || (line is [] && parser.NeedsSeparator && input.HasOnlyBlankLinesLeft())
-                ? null
-                : Encoding.UTF8.GetString(line);
+            string? line = input.ReadLine() is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
+            return line is null || (parser.RefusesAsBlank(line) && input.HasOnlyBlankLinesLeft()) ? null : line;
         }
         catch (FormatException e)
         {

@@ -45,7 +45,8 @@ internal sealed class InputFormat(string form, TextWriter error)
         }
 
         // Without the separator, a blank line cannot be a record.
-        if (line is [] && KeySeparator is not null && input.Line > 1 && input.HasOnlyBlankLinesLeft())
+        if (KeySeparator is not null && !line.AsSpan().ContainsAnyExcept((byte)' ') && line.AsSpan().IndexOf(KeySeparator) < 0
+            && input.Line > 1 && input.HasOnlyBlankLinesLeft())
         {
             return false;
         }

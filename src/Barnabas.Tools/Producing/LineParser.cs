@@ -49,8 +49,9 @@ internal sealed class LineParser
     /// <summary>Encodes keys and values by their schemas; null if they stay text.</summary>
     public LineEncoder? Encoder { get; set; }
 
-    /// <summary>Whether a blank line is refused.</summary>
-    public bool NeedsSeparator => (_parseKey || _parseHeaders) && !_ignoreError && Encoder is null;
+    /// <summary>Whether the line is blank, and would be refused for its lack of a separator.</summary>
+    public bool RefusesAsBlank(string line) => (_parseKey || _parseHeaders) && !_ignoreError && Encoder is null
+        && !line.AsSpan().ContainsAnyExcept(' ') && !line.Contains(_parseHeaders ? _headersDelimiter : _keySeparator, StringComparison.Ordinal);
 
     /// <summary>Returns null for a blank line between records with a schema, because it can be no value.</summary>
     /// <exception cref="ToolException">The line lacks a separator, or does not fit its schema.</exception>

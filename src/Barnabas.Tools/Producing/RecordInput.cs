@@ -81,12 +81,12 @@ internal sealed class RecordInput(Stream stream)
     /// <summary>Like <see cref="IsAtEnd"/>, but blank lines do not count as more input.</summary>
     public bool HasOnlyBlankLinesLeft()
     {
-        while (!Unread.ContainsAnyExcept("\r\n"u8) && !_hasEnded)
+        while (!Unread.ContainsAnyExcept(" \r\n"u8) && !_hasEnded)
         {
             Fill();
         }
 
-        return !Unread.ContainsAnyExcept("\r\n"u8);
+        return !Unread.ContainsAnyExcept(" \r\n"u8);
     }
 
     /// <summary>The whole input; null from the second call on.</summary>

@@ -115,7 +115,7 @@ public sealed class ProduceTests : Workstation
 
     [Theory]
     [InlineData("--key-separator : --null-marker -", "a:1:2\nb:-\n-:\n\n", "a=1:2|b=null|null=")]
-    [InlineData("--key-separator :", "a:1\r\n\r\n\n\n", "a=1")]
+    [InlineData("--key-separator :", "a:1\r\n  \r\n\n \n", "a=1")]
     [InlineData("--input whole -k a", "1\n2\n", "a=1\n2\n")]
     [InlineData("", "1\n\n2\n\n", "null=1|null=|null=2")]
     [InlineData("--raw", "1\n\n", "null=1|null=")]
@@ -162,7 +162,7 @@ public sealed class ProduceTests : Workstation
     public async Task The_console_producer_reads_a_file_of_Windows_with_blank_last_lines()
     {
         string command = $"console-producer --topic orders --bootstrap-server {Kafka.BootstrapServers} --reader-property parse.key=true";
-        (await RunAsync(command, SavedOnWindows("Köln\t5 €\n\n\n", "utf-16"))).Succeeded();
+        (await RunAsync(command, SavedOnWindows("Köln\t5 €\n \n\n", "utf-16"))).Succeeded();
 
         var record = Assert.Single(await ReadAsync("orders"));
         Assert.Equal(("Köln", "5 €"), (Encoding.UTF8.GetString(record.Key!), Encoding.UTF8.GetString(record.Value!)));

@@ -45,6 +45,10 @@ public sealed class ResetPlanCsvTests
     }
 
     [Fact]
+    public void A_refusal_names_its_line() =>
+        Assert.Contains("line 3 of", Assert.Throws<UsageException>(static () => Load("orders,0,5\r\n\r\norders,1,1,200\r\n")).Message);
+
+    [Fact]
     public void Lines_of_other_groups_are_named()
     {
         using var notes = new StringWriter();
