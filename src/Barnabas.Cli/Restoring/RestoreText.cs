@@ -1,5 +1,4 @@
 using Barnabas.Cli.Restoring.Backups;
-using Barnabas.Metadata.Balancing;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;

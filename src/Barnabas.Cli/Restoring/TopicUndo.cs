@@ -1,6 +1,5 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Cli.Restoring.Backups;
-using Barnabas.Metadata.Balancing;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Stores;
