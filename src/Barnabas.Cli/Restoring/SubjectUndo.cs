@@ -10,6 +10,7 @@ using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Schemas;
 using static Barnabas.Cli.Restoring.Backups.RestoreWords;
+using static Barnabas.Protocol.Diagnostics.Wording;
 using RegistryException = Barnabas.Schemas.Remote.RegistryException;
 
 namespace Barnabas.Cli.Restoring;

@@ -23,12 +23,12 @@ internal sealed class InputFormat(string form, TextWriter error)
 
     public byte[]? NullMarker { get; init; }
 
-    public bool KeepsBlankEnd { get; init; }
+    public bool KeepsBytes { get; init; }
 
     public bool MayHaveKeys => IsJson || Key is not null || KeySeparator is not null;
 
-    /// <summary>A whole file keeps every byte, also what looks like a byte order mark.</summary>
-    public RecordInput Open(Stream stream) => _isWhole ? new RecordInput(stream) : RecordInput.Open(stream);
+    /// <summary>A whole file keeps every byte.</summary>
+    public RecordInput Open(Stream stream) => _isWhole ? new RecordInput(stream) : RecordInput.Open(stream, KeepsBytes);
 
     /// <summary>Sends the next record. Returns false at the end of the input.</summary>
     /// <exception cref="FormatException">The record is refused.</exception>
@@ -45,13 +45,14 @@ internal sealed class InputFormat(string form, TextWriter error)
         }
 
         // Without the separator, a blank line cannot be a record.
-        if (line is [] && KeySeparator is not null && input.Line > 1 && input.HasOnlyBlankLinesLeft())
+        if (KeySeparator is not null && !line.AsSpan().ContainsAnyExcept((byte)' ') && line.AsSpan().IndexOf(KeySeparator) < 0
+            && input.Line > 1 && input.HasOnlyBlankLinesLeft())
         {
             return false;
         }
 
         bool isBlankTombstone = NullMarker is [] && KeySeparator is null;
-        if (line is [] && input.Line > 1 && !KeepsBlankEnd && !isBlankTombstone && input.IsAtEnd())
+        if (line is [] && input.Line > 1 && !KeepsBytes && !isBlankTombstone && input.IsAtEnd())
         {
             error.WriteLine("The blank last line is not sent; --raw sends it as an empty record.");
             return false;

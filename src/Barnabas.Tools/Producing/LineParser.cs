@@ -49,6 +49,10 @@ internal sealed class LineParser
     /// <summary>Encodes keys and values by their schemas; null if they stay text.</summary>
     public LineEncoder? Encoder { get; set; }
 
+    /// <summary>Whether the line is blank, and would be refused for its lack of a separator.</summary>
+    public bool RefusesAsBlank(string line) => (_parseKey || _parseHeaders) && !_ignoreError && Encoder is null
+        && !line.AsSpan().ContainsAnyExcept(' ') && !line.Contains(_parseHeaders ? _headersDelimiter : _keySeparator, StringComparison.Ordinal);
+
     /// <summary>Returns null for a blank line between records with a schema, because it can be no value.</summary>
     /// <exception cref="ToolException">The line lacks a separator, or does not fit its schema.</exception>
     public ProducerRecord<byte[]?, byte[]?>? Parse(string line)
