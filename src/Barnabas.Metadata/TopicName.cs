@@ -11,6 +11,7 @@ internal static class TopicName
     public const string ClusterMetadata = "__cluster_metadata";
 
     internal const string RemoteLogMetadata = "__remote_log_metadata";
+    internal const string Schemas = "_schemas";
 
     private const int MaxLength = 249;
 

@@ -102,7 +102,8 @@ internal sealed class BrokerParts
             parts.Add(new RepairSourcesPart(node, metadata, replication.Unhealthy, cluster.Peers));
         }
 
-        var requests = new RequestMetrics(node.Instruments, replication.Traffic, node.Time);
+        var users = new UserTraffic(node.Instruments, node.Configuration.Monitoring.MaxSeries);
+        var requests = new RequestMetrics(node.Instruments, replication.Traffic, users, node.Time);
         _controllers = parts.Add(new ListenersPart(node, isOfController: true, tls, authentication.Sasl, () => Dispatcher(Handlers!.Controller, null)));
         var following = parts.Add(new FollowingPart(node, metadata));
         _clients = parts.Add(new ListenersPart(node, isOfController: false, tls, authentication.Sasl, () => Dispatcher(Handlers!.Broker, quotas.Clients)));

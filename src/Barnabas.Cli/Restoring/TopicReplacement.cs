@@ -6,6 +6,7 @@ using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.OwnMessages;
@@ -77,7 +78,8 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
         }
         catch (KafkaException refusal) when (refusal.Code == ErrorCode.TopicAuthorizationFailed)
         {
-            throw Refusal("You need Create and Delete on the topic. Ask an administrator to grant them, or to run the command.");
+            throw Refusal("You need Create and Delete on the topic, and AlterConfigs on the cluster if a rule protects the topic. "
+                + "Ask an administrator to grant them, or to run the command.");
         }
 
         if (preview.Parts[^1].Topic.Id == Id)
@@ -92,7 +94,17 @@ internal sealed class TopicReplacement(RestoreSite site, RestoreMark plan, Topic
     public async Task AlterAsync(IReadOnlyCollection<ConfigAlteration> changes)
     {
         await _hold.RequireUnchangedAsync().ConfigureAwait(false);
-        await site.Present.AlterAsync(changes, Cancellation, _hold.AsSeen).ConfigureAwait(false);
+        try
+        {
+            await site.Present.AlterAsync(changes, Cancellation, _hold.AsSeen).ConfigureAwait(false);
+        }
+        catch (KafkaException refusal) when (refusal.Code == ErrorCode.PolicyViolation)
+        {
+            // A protected topic may not go back to a limit that keeps less, such as the retention before it was compacted.
+            ConfigAlteration[] unlimited =
+                [RestoredLimits.Lift(Retention.Time), RestoredLimits.Lift(Retention.Size), ConfigAlteration.Set(Retention.Policy, "delete")];
+            await site.Present.AlterAsync(unlimited, Cancellation, _hold.AsSeen).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns the new topic, and what the backup has, with all of the replaced topic.</summary>

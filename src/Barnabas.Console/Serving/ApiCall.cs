@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Barnabas.Broker;
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Changes;
 using Barnabas.Client.Administration;
 using Barnabas.Memory;
@@ -70,8 +71,7 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
 
     /// <summary>The brokers log the details of a change, but see this node's address instead of the browser's.</summary>
     public void LogChange() => node?.Changes.Write(
-        $"User:{session.User ?? "ANONYMOUS"}",
-        $"{SiteRules.PeerOf(http)}",
+        new ChangeAuthor(AccessAudit.Console, $"User:{session.User ?? "ANONYMOUS"}", $"{SiteRules.PeerOf(http)}"),
         "console",
         new Change(ErrorCode.None, $"called {Change.Quote($"{http.Request.Method} {http.Request.Path}")}"));
 

@@ -102,7 +102,7 @@ internal static class TopicApi
                 select new Fields
                 {
                     ["name"] = rule.Name,
-                    ["isProtecting"] = rule.IsProtecting,
+                    ["isProtecting"] = rule.Protects(call["topic"]),
                     ["demands"] = rule.Demands.Select(static demand => $"{demand.Key} must {demand.Allowed}").ToArray(),
                     ["breaches"] = findings.Breaches.Where(one => one.Breach.Rule == rule).Select(static one => $"{one.Breach}").ToArray(),
                 },

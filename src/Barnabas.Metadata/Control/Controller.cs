@@ -234,6 +234,9 @@ internal sealed class Controller
 
     internal ControllerResult<CreateAclsResponse> CreateAcls(CreateAclsRequest request) => _acls.Create(Image, request);
 
+    /// <inheritdoc cref="ConfigControl.EndExemptions"/>
+    internal ControllerResult<bool> EndExemptions(ControllerContext context) => ConfigControl.EndExemptions(Image, context.NowMs);
+
     /// <summary>Call this periodically. The reply says whether the check was due.</summary>
     internal ControllerResult<bool> RemoveExpiredTokensWhenDue(ControllerContext context)
     {

@@ -11,8 +11,12 @@ internal sealed class TopicRule
     public const string PrefixKey = "prefix";
     public const string ExceptKey = "except";
     public const string ProtectedKey = "protected";
+    public const string ExemptKey = "exempt";
 
     internal const int MaxLength = 2000;
+
+    /// <summary>An exception that stands for all internal topics of Kafka Streams.</summary>
+    private const string Streams = "@streams";
 
     private readonly List<Demand> _demands = [];
     private readonly List<string> _errors = [];
@@ -48,7 +52,7 @@ internal sealed class TopicRule
             }
         }
 
-        if (seen.IsSubsetOf([PrefixKey, ExceptKey]))
+        if (seen.IsSubsetOf([PrefixKey, ExceptKey, ExemptKey]))
         {
             _errors.Add("The rule demands nothing. Add a term such as replicas=3.. or protected=true.");
         }
@@ -62,6 +66,8 @@ internal sealed class TopicRule
 
     public IReadOnlyList<string> Exceptions => _exceptions;
 
+    public IReadOnlyList<Exemption> Exemptions { get; private set; } = [];
+
     public IReadOnlyList<Demand> Demands => _demands;
 
     public IReadOnlyList<string> Errors => _errors;
@@ -74,20 +80,39 @@ internal sealed class TopicRule
         let parts = term.Split('=', 2)
         select (parts[0], parts.ElementAtOrDefault(1) ?? "");
 
+    /// <summary>A topic of the cluster is covered only if the prefix is its whole name.</summary>
     public bool AppliesTo(string topic) =>
-        topic.StartsWith(_prefix, StringComparison.Ordinal) && !IsOfCluster(topic) && !_exceptions.Any(one => Covers(one, topic));
+        topic.StartsWith(_prefix, StringComparison.Ordinal) && (!IsOfCluster(topic) || topic == _prefix) && !IsExcepted(topic);
+
+    /// <summary>Every protection includes the registry's topic, without which records with a schema are unreadable.</summary>
+    public bool Protects(string topic) => IsProtecting
+        && (topic == TopicName.Schemas ? !IsExcepted(topic) : AppliesTo(topic))
+        && !Exemptions.Any(one => Covers(one.Topic, topic));
+
+    /// <summary>The rule's text with these exemptions instead of its own.</summary>
+    public string TextWith(IEnumerable<Exemption> exemptions) => string.Join(
+        ' ',
+        TermsOf(Text).Where(static term => term.Key != ExemptKey)
+            .Append((Key: ExemptKey, Value: string.Join('|', exemptions)))
+            .Where(static term => term.Value != "")
+            .Select(static term => $"{term.Key}={term.Value}"));
 
     private static bool IsOfCluster(string topic) =>
-        TopicName.IsInternal(topic) || topic is TopicName.RemoteLogMetadata or "_schemas" or "barnabas-helm-test";
+        TopicName.IsInternal(topic) || topic is TopicName.RemoteLogMetadata or TopicName.Schemas or "barnabas-helm-test";
 
     private static bool Covers(string exception, string topic) => exception switch
     {
+        Streams => StreamsTopicNames.IsInternal(topic),
         ['*', .. var end] => topic.EndsWith(end, StringComparison.Ordinal),
         [.. var start, '*'] => topic.StartsWith(start, StringComparison.Ordinal),
         _ => topic == exception,
     };
 
     private static bool IsPartOfName(string text) => text is "." or ".." || TopicName.Fault(text) is null;
+
+    private static bool IsPattern(string text) => text == Streams || (text.Count('*') <= 1 && IsPartOfName(text.Trim('*')));
+
+    private bool IsExcepted(string topic) => _exceptions.Any(one => Covers(one, topic));
 
     private void Read(string key, string value)
     {
@@ -105,9 +130,11 @@ internal sealed class TopicRule
                 break;
             case ExceptKey:
                 _exceptions = value.Split('|');
-                Require(
-                    _exceptions.All(static one => one.Count('*') <= 1 && IsPartOfName(one.Trim('*'))),
-                    $"except is '{value}': write names that are separated by |, and may begin or end with *.");
+                Require(_exceptions.All(IsPattern), $"except is '{value}': write names that are separated by |, and may begin or end with *.");
+                break;
+            case ExemptKey:
+                Exemptions = [.. value.Split('|').Select(Exemption.Parse)];
+                Require(Exemptions.All(static one => IsPattern(one.Topic)), "An exemption needs a topic's name, which may begin or end with *.");
                 break;
             case ProtectedKey:
                 Require(bool.TryParse(value, out bool isProtecting), $"protected is '{value}': write true or false.");

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
@@ -20,6 +21,8 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
     public IReadOnlyList<TopicRule> All => all;
 
     public bool IsEmpty => all.Count == 0;
+
+    public bool ProtectsAny => all.Any(static rule => rule.IsProtecting);
 
     public static TopicRules Of(MetadataImage image) =>
         Parsed.GetValue(image.Configurations.Of(ConfigResource.ClusterDefault), static settings => In(settings));
@@ -62,10 +65,16 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
             return Protects(protector, after.Name, "replaced by a copy");
         }
 
-        return Breaches(before, after).FirstOrDefault(breach => !IsLeftToCopier(breach.Demand.Key, before, after)) is { } first
-            ? new ApiError(ErrorCode.PolicyViolation, $"The rule '{first.Rule.Name}' refuses this for topic {after.Name}: {first}.")
-            : ApiError.None;
+        // A copy gets the limits of its original.
+        ApiError breach = CheckDemands(before, after);
+        return !breach.IsFailure && before is { IsCopy: false } && ProtectorOf(after.Name) is { } rule && Keeping.LossOf(before, after) is { } key
+            ? Protects(rule, after.Name, $"given a {key} under which it keeps less")
+            : breach;
     }
+
+    /// <summary>A restore replaces a topic only with one that gets all of its records, and more.</summary>
+    public ApiError CheckReplacement(TopicShape replaced, TopicShape successor) =>
+        !successor.IsRestoring && CheckDeletion(replaced) is { IsFailure: true } refusal ? refusal : CheckDemands(replaced, successor);
 
     /// <summary>An unfinished restore can be cancelled, because the backup has all of its records.</summary>
     public ApiError CheckDeletion(TopicShape topic) =>
@@ -75,9 +84,22 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
 
     /// <summary>A copy starts where its source starts, and Kafka Streams relies on deleting what it has repartitioned.</summary>
     public ApiError CheckRecordDeletion(TopicShape topic) =>
-        ProtectorOf(topic.Name) is { } rule && !topic.IsCopy && !topic.Name.EndsWith("-repartition", StringComparison.Ordinal)
+        ProtectorOf(topic.Name) is { } rule && !topic.IsCopy && !StreamsTopicNames.IsRepartition(topic.Name)
             ? Protects(rule, topic.Name, "emptied")
             : ApiError.None;
+
+    public ApiError CheckSchemaDeletion(string topic) =>
+        ProtectorOf(topic) is { } rule ? Protects(rule, topic, "deprived of its schemas") : ApiError.None;
+
+    public TopicRule? ProtectorOf(string topic) => all.FirstOrDefault(rule => rule.Protects(topic));
+
+    /// <summary>The shortest <c>retention.ms</c> that all rules allow for a topic; null if they have no lower bound.</summary>
+    public string? LeastRetentionOf(string topic) => all.Where(rule => rule.AppliesTo(topic))
+        .SelectMany(static rule => rule.Demands.OfType<ValueDemand>())
+        .Where(static demand => demand is { Key: Keeping.RetentionKey, Ranges.Count: > 0 })
+        .Max(static demand => (decimal?)demand.Ranges.Min(static range => range.Min)) is { } least and > 0
+            ? least.ToString(CultureInfo.InvariantCulture)
+            : null;
 
     private static ApiError Protects(TopicRule rule, string topic, string change) => new(
         ErrorCode.PolicyViolation,
@@ -89,7 +111,10 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
         key is "retention.ms" or "retention.bytes" or "local.retention.ms" or "local.retention.bytes" or "cleanup.policy"
         && (after.IsCopy || before?.IsCopy == true || after.ValueOf(key) == LiftedLimit.Value);
 
-    private TopicRule? ProtectorOf(string topic) => all.FirstOrDefault(rule => rule.IsProtecting && rule.AppliesTo(topic));
+    private ApiError CheckDemands(TopicShape? before, TopicShape after) =>
+        Breaches(before, after).FirstOrDefault(breach => !IsLeftToCopier(breach.Demand.Key, before, after)) is { } first
+            ? new ApiError(ErrorCode.PolicyViolation, $"The rule '{first.Rule.Name}' refuses this for topic {after.Name}: {first}.")
+            : ApiError.None;
 
     private IEnumerable<Breach> Breaches(TopicShape? before, TopicShape after) =>
         from rule in all

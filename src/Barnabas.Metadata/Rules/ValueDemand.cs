@@ -6,7 +6,7 @@ namespace Barnabas.Metadata.Rules;
 internal sealed record ValueDemand(string Key, IReadOnlyList<ValueDemand.Bounds> Ranges, IReadOnlyList<string> Words) : Demand(Key)
 {
     /// <summary>A retention of -1 is longer than any other.</summary>
-    private const decimal Unlimited = decimal.MaxValue;
+    public const decimal Unlimited = decimal.MaxValue;
 
     public override string Allowed => $"be {string.Join(" or ", Ranges.Select(static range => $"{range}").Concat(Words))}";
 

@@ -7,6 +7,9 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public const string TopicsBreakRules = "topics-break-rules";
 
     /// <inheritdoc cref="TopicsBreakRules"/>
+    public const string TopicsExempt = "topics-exempt";
+
+    /// <inheritdoc cref="TopicsBreakRules"/>
     public const string TopicsUnflushed = "topics-unflushed";
 
     /// <inheritdoc cref="TopicsBreakRules"/>

@@ -23,6 +23,16 @@ internal sealed record Notice(string Code, string Text, string Fix)
             $"These topics keep working, but do not comply with the rules: {StatusWords.Listed(Problem.Of(reported).Topics)}.",
             "Run `barnabas rules check --bootstrap-server HOST:PORT` for all of them, with the reasons.");
 
+    /// <summary>Only administrators get the details, which have the rules and the times.</summary>
+    public static IEnumerable<Notice> OfExemptions(StatusReply whole) =>
+        from reported in whole.Nodes.Take(1).SelectMany(static node => node.Problems)
+        where reported is { Code: ProblemKind.TopicsExempt, Topics.Count: > 0 }
+        let problem = Problem.Of(reported)
+        select new Notice(
+            reported.Code,
+            $"These topics are exempt from their protection: {StatusWords.Listed(problem.Details.Count > 0 ? problem.Details : problem.Topics)}.",
+            "To end an exemption earlier, run `barnabas rules exempt RULE TOPIC --end --bootstrap-server HOST:PORT`.");
+
     /// <summary>Names the topics that any broker acknowledges before the flush.</summary>
     public static IEnumerable<Notice> OfUnflushed(IEnumerable<Problem> reported) =>
         from merged in Problem.Merge(reported.Where(static problem => problem.Code == ProblemKind.TopicsUnflushed))

@@ -73,6 +73,7 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
             Notices =
             [
                 .. Notice.OfSingleReplicas(metadata), .. Notice.OfSingleCopies(reported), .. Notice.OfRules(whole), .. Notice.OfUnflushed(reported),
+                .. Notice.OfExemptions(whole),
             ],
             ClusterId = metadata.ClusterId,
             TimeMs = nowMs,

@@ -9,17 +9,21 @@ namespace Barnabas.Tools.Policies;
 /// <summary><c>barnabas rules exempt</c>.</summary>
 internal sealed class ExemptTopicVerb : Tool
 {
+    private const long MaxDurationMs = 30 * TimeSpan.MillisecondsPerDay;
+
     internal override string Name => "exempt";
 
-    internal override string Summary => "Lifts a rule for one topic, by adding the topic to the rule's term except.";
+    internal override string Summary => "Lifts a rule's protection of one topic for a while.";
 
-    internal override string[] Examples => ["production prod.orders", "production prod.orders --end"];
+    internal override string[] Examples => ["production prod.orders", "production prod.orders --for 10m", "production prod.orders --end"];
 
-    internal override IEnumerable<Option> Options => [End, .. Connection.All];
+    internal override IEnumerable<Option> Options => [For, End, .. Connection.All];
 
     internal override IEnumerable<Argument> Arguments => [Rule, Topic];
 
     private Connection Connection { get; } = Connection.ForReporting();
+
+    private Option<string?> For { get; } = Flags.Text("--for", "duration", "How long the exemption lasts, at most 30d. The default is 1h.");
 
     private Option<bool> End { get; } = Flags.Switch("--end", "Ends the exemption.");
 
@@ -41,12 +45,25 @@ internal sealed class ExemptTopicVerb : Tool
             throw new UsageException($"'{topic}' is not a topic's name.");
         }
 
-        var others = rule.Exceptions.Where(one => one != topic);
-        string exceptions = string.Join('|', run.Has(End) ? others : others.Append(topic));
-        string text = RuleText.Merge(rule.Text, $"{TopicRule.ExceptKey}={(exceptions == "" ? "default" : exceptions)}");
+        if (!rule.IsProtecting && !run.Has(End))
+        {
+            throw new ToolException($"The rule {rule.Name} protects no topic. To lift its other terms, name {topic} in the rule's term except.");
+        }
+
+        var others = rule.Exemptions.Where(one => one.Topic != topic);
+        string text = rule.TextWith(run.Has(End) ? others : others.Append(new Exemption(topic, run.Context.Time.GetUtcNow() + DurationOf(run))));
+        if (run.Has(End) && rule.Exceptions.Contains(topic))
+        {
+            text = RuleText.Merge(text, $"{TopicRule.ExceptKey}={string.Join('|', rule.Exceptions.Where(one => one != topic).DefaultIfEmpty("default"))}");
+        }
+
         await book.StoreAsync(rule.Name, text).ConfigureAwait(false);
         run.Results.Tell($"Set the rule {rule.Name}: {text}");
-        run.Report(rule.Name, new TopicRule(rule.Name, text).AppliesTo(topic) ? $"applies to {topic}" : $"does not apply to {topic}");
+        run.Report(rule.Name, new TopicRule(rule.Name, text).Protects(topic) ? $"protects {topic}" : $"does not protect {topic}");
         return 0;
     }
+
+    private TimeSpan DurationOf(Invocation run) => Units.Milliseconds(run.Get(For) ?? "1h") is { } ms and >= 1000 and <= MaxDurationMs
+        ? TimeSpan.FromMilliseconds(ms)
+        : throw new UsageException("--for needs a duration from 1s to 30d, such as 10m.");
 }

@@ -11,7 +11,7 @@ internal sealed class SetRuleVerb : Tool
 {
     internal override string Name => "set";
 
-    internal override string Summary => "Adds or changes a rule, and lists the topics that do not comply.";
+    internal override string Summary => "Adds or changes a rule, ends its exemptions, and lists the topics that do not comply.";
 
     internal override string[] Examples =>
     [
@@ -44,7 +44,7 @@ internal sealed class SetRuleVerb : Tool
         var book = new RuleBook(admin, run.Cancellation);
         string name = run.Get(Rule);
         TopicRule? stored = (await book.ReadAsync().ConfigureAwait(false)).All.FirstOrDefault(rule => rule.Name == name);
-        var wanted = new TopicRule(name, RuleText.Merge(stored?.Text ?? "", string.Join(' ', run.Get(Terms))));
+        var wanted = new TopicRule(name, RuleText.Merge(stored?.TextWith([]) ?? "", string.Join(' ', run.Get(Terms))));
         await book.ValidateAsync(wanted).ConfigureAwait(false);
         RuleFindings findings = await book.SurveyAsync(new TopicRules([wanted])).ConfigureAwait(false);
         if (!run.Has(DryRun))

@@ -1,5 +1,5 @@
-using System.Text.RegularExpressions;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Metadata;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Streams;
@@ -8,10 +8,8 @@ namespace Barnabas.Tools.Streams;
 /// Chooses the topics that a reset deletes. Nothing but its name marks a topic as internal to Kafka Streams, so these rules must never match more than
 /// those of Apache Kafka's tool. Stateless.
 /// </summary>
-internal static partial class InternalTopics
+internal static class InternalTopics
 {
-    private static readonly string[] Suffixes = ["-changelog", "-repartition", "-subscription-registration-topic", "-subscription-response-topic"];
-
     /// <summary>The topics to delete.</summary>
     /// <param name="application">The application id.</param>
     /// <param name="existing">The cluster's topics.</param>
@@ -33,7 +31,7 @@ internal static partial class InternalTopics
 
     /// <summary>The group with the longest id that could have named one of the application's topics, or else the application.</summary>
     public static string OwnerOf(string topic, string application, IEnumerable<string> groups) => groups
-        .Where(group => group.Length > application.Length && IsOf(group, topic) && !Suffixes.Contains(topic[group.Length..]))
+        .Where(group => group.Length > application.Length && IsOf(group, topic) && !StreamsTopicNames.Suffixes.Contains(topic[group.Length..]))
         .MaxBy(static group => group.Length) ?? application;
 
     /// <summary>The internal topics of a group's topology. Its members chose these names, so each must also look like one of the application's.</summary>
@@ -43,9 +41,6 @@ internal static partial class InternalTopics
         .Except(group.Subtopologies.SelectMany(static part => part.SourceTopics))
         .Where(topic => IsOf(group.GroupId, topic));
 
-    private static bool IsOf(string application, string topic) => topic.StartsWith(application + "-", StringComparison.Ordinal)
-        && (Suffixes.Any(suffix => topic.EndsWith(suffix, StringComparison.Ordinal)) || UnnamedForeignKeyJoin().IsMatch(topic));
-
-    [GeneratedRegex(@".-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-[0-9]+-topic\z", RegexOptions.ExplicitCapture)]
-    private static partial Regex UnnamedForeignKeyJoin();
+    private static bool IsOf(string application, string topic) =>
+        topic.StartsWith(application + "-", StringComparison.Ordinal) && StreamsTopicNames.IsInternal(topic);
 }

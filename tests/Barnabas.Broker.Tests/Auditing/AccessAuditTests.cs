@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Security;
 using Barnabas.Network.Connecting;
@@ -79,14 +80,52 @@ public sealed class AccessAuditTests
         await using var cluster = await KafkaCluster.StartAsync(options);
         await using var ann = cluster.CreateAdmin(cluster.As("ann", new AdminOptions()));
         await Assert.ThrowsAnyAsync<KafkaException>(async () => (await ann.CreateTopicsAsync([new("orders", 1, 3)])).EnsureSuccess());
+        Assert.NotEmpty((await ann.DeleteTopicsAsync(["hidden"])).Failures);
         await using var stranger = cluster.CreateAdmin(cluster.As("ann", new AdminOptions()) with { Sasl = SaslOptions.Plain("misplaced", "wrong") });
         await Assert.ThrowsAnyAsync<KafkaException>(() => stranger.DescribeClusterAsync());
         await cluster.StopAsync();
 
         Assert.NotEmpty(Find("Success User:ann 127.0.0.1"));
         Assert.NotEmpty(Find("Failure User:ann 127.0.0.1 Create Topic orders"));
+        Assert.NotEmpty(Find("Failure User:ann 127.0.0.1 Delete Topic hidden"));
         Assert.NotEmpty(Find("Failure 127.0.0.1"));
+        Assert.All(Lines, AssertValid);
         Assert.DoesNotContain(Lines, static line => line.ToJsonString().Contains("misplaced"));
+    }
+
+    [Fact]
+    public async Task Each_change_and_each_refusal_by_a_rule_has_a_line_whatever_the_root_level()
+    {
+        await using var cluster = await KafkaCluster.StartAsync(Options);
+        await SetAsync(new ConfigResource(ConfigResourceType.BrokerLogger, "1"), "root", "WARN");
+        await SetAsync(ConfigResource.AllBrokers, "barnabas.topic.rule.production", "prefix=prod. partitions=..5 protected=true");
+        await cluster.CreateTopicAsync("prod.orders");
+        for (int i = 0; i < 2; i++)
+        {
+            await cluster.CreateTopicAsync("orders");
+            (await cluster.Admin.DeleteTopicsAsync(["orders"])).EnsureSuccess();
+        }
+
+        await using var connection = await ConnectAsync(cluster);
+        await EmbeddedBroker.CallAsync(connection, new DeleteTopicsRequest { TopicNames = ["prod.orders"], TimeoutMs = 30_000 }, 4);
+        await cluster.Admin.DeleteRecordsAsync(new Dictionary<Client.TopicPartition, long> { [new("prod.orders", 0)] = -1 });
+        await cluster.Admin.CreateTopicsAsync([new("prod.clicks", 50, 1)]);
+        await cluster.StopAsync();
+
+        Assert.Equal(["deleted topic \"orders\"", "deleted topic \"orders\""], Messages($"{Anonymous} Delete Topic orders"));
+        const string Refused = "Failure User:ANONYMOUS 127.0.0.1";
+        Assert.Collection(
+            Messages($"{Refused} Delete Topic prod.orders"),
+            static reason => Assert.Matches("'production' .* deleted", reason),
+            static reason => Assert.Matches("'production' .* emptied", reason));
+        Assert.Contains("'production'", Assert.Single(Messages($"{Refused} Create Topic prod.clicks")));
+        Assert.All(Lines, AssertValid);
+
+        IEnumerable<string> Messages(string summary) =>
+            Find(summary).Where(static line => line["unmapped"]!["forwarded"] is null).Select(static line => $"{line["message"]}");
+
+        async Task SetAsync(ConfigResource resource, string key, string value) => (await cluster.Admin.IncrementalAlterConfigsAsync(
+            new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> { [resource] = [ConfigAlteration.Set(key, value)] })).EnsureSuccess();
     }
 
     [Fact]
@@ -146,6 +185,16 @@ public sealed class AccessAuditTests
 
     private static JsonNode[] Parse(LogLines log) =>
         [.. log.Texts.Where(static text => text.Contains("\"class_uid\"")).Select(static text => JsonNode.Parse(text[text.IndexOf('{')..])!)];
+
+    /// <summary>What OCSF 1.3 requires of the base event, of Authentication and of API Activity.</summary>
+    private static void AssertValid(JsonNode line)
+    {
+        int eventClass = (int)line["class_uid"]!;
+        Assert.Equal((eventClass / 1000, (eventClass * 100) + (int)line["activity_id"]!), ((int)line["category_uid"]!, (int)line["type_uid"]!));
+        JsonNode?[] ofClass = eventClass == 3002 ? [line["user"], line["service"]] : [line["actor"]?["user"], line["api"]?["operation"], line["src_endpoint"]];
+        JsonNode?[] required = [line["time"], line["severity_id"], line["metadata"]?["version"], line["metadata"]?["product"]?["vendor_name"], .. ofClass];
+        Assert.DoesNotContain(null, required);
+    }
 
     private static string? ClientIdOf(JsonNode line) => (string?)line["unmapped"]!["client_id"];
 

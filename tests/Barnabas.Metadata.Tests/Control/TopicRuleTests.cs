@@ -1,4 +1,5 @@
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Rules;
 using Barnabas.Metadata.Tests.Support;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
@@ -25,6 +26,9 @@ public sealed class TopicRuleTests
     [InlineData("name=[a-z]+ partitions=6 replicas=2..3 retention.ms=10.. list=B,a", "orders", null)]
     [InlineData("prefix=prod. replicas=3..", "orders", null)]
     [InlineData("except=a|*-changelog replicas=3..", "app-changelog", null)]
+    [InlineData("except=@streams replicas=3..", "app-join-subscription-response-topic", null)]
+    [InlineData("except=@streams replicas=3..", "app-topic", "replicas must be at least 3")]
+    [InlineData("prefix=_schemas replicas=3..", "_schemas", "replicas must be at least 3")]
     [InlineData("except=connect-* replicas=3..", "connect-offsets", null)]
     [InlineData("replicas=3..", "__consumer_offsets", null)]
     [InlineData("replicas=3..", "_schemas", null)]
@@ -127,6 +131,77 @@ public sealed class TopicRuleTests
 
         SetRule("protected=true except=orders");
         Assert.Equal(ErrorCode.None, Delete(new() { Name = "orders" }));
+    }
+
+    [Theory]
+    [InlineData("retention.ms=100", "retention.ms=99", false)]
+    [InlineData("retention.ms=100", "retention.ms=101", true)]
+    [InlineData("retention.ms=100", "retention.ms=-1", true)]
+    [InlineData("retention.ms=-01", "retention.ms=100", false)]
+    [InlineData("retention.bytes=-1", "retention.bytes=0", false)]
+    [InlineData("retention.ms=100", "cleanup.policy=compact", false)]
+    [InlineData("retention.ms=100", "segment.ms=1", true)]
+    [InlineData("retention.ms=100", "delete.retention.ms=1", true)]
+    [InlineData("cleanup.policy=compact retention.ms=100", "cleanup.policy=delete", false)]
+    [InlineData("cleanup.policy=compact retention.ms=100", "cleanup.policy=compact,delete", false)]
+    [InlineData("cleanup.policy=compact retention.ms=100", "retention.ms=1", true)]
+    [InlineData("cleanup.policy=compact retention.ms=-1", "cleanup.policy=delete", true)]
+    [InlineData("cleanup.policy=compact,delete retention.ms=100", "cleanup.policy=compact", true)]
+    [InlineData("cleanup.policy=compact min.compaction.lag.ms=100", "min.compaction.lag.ms=0", false)]
+    [InlineData("cleanup.policy=compact delete.retention.ms=100", "delete.retention.ms=0", false)]
+    [InlineData("cleanup.policy=compact", "max.compaction.lag.ms=100", true)]
+    public void A_protected_topic_may_not_keep_less(string settings, string change, bool isAllowed)
+    {
+        _cluster.Create("orders", configs: [.. TopicRule.TermsOf(settings).Select(static term => (term.Key, (string?)term.Value))]);
+        SetRule("protected=true");
+        var (key, value) = TopicRule.TermsOf(change).Single();
+
+        Assert.Equal(isAllowed ? ErrorCode.None : ErrorCode.PolicyViolation, Set("orders", key, value));
+    }
+
+    [Fact]
+    public void The_older_request_cannot_end_the_compaction_of_a_protected_topic()
+    {
+        _cluster.Create("prices", configs: [("cleanup.policy", "compact"), ("retention.ms", "100")]);
+        SetRule("protected=true");
+        var request = new AlterConfigsRequest
+        {
+            Resources = [new() { ResourceType = 2, ResourceName = "prices", Configs = [new() { Name = "retention.ms", Value = "100" }] }],
+        };
+
+        Assert.Contains("keeps less", _cluster.Apply(_cluster.Controller.AlterConfigs(request)).Responses[0].ErrorMessage);
+    }
+
+    [Fact]
+    public void The_controller_removes_each_exemption_at_its_end()
+    {
+        _cluster.Assign("orders", [1]);
+        SetRule("protected=true exempt=ord*@1970-01-01T01:00:00Z|other@1970-01-01T02:00:00Z");
+        Assert.False(_cluster.Apply(_cluster.Controller.EndExemptions(_cluster.Context)));
+        Assert.Equal(ErrorCode.None, Set("orders", "retention.ms", "100"));
+
+        _cluster.NowMs = 3_600_000;
+        Assert.True(_cluster.Apply(_cluster.Controller.EndExemptions(_cluster.Context)));
+
+        Assert.Equal("protected=true exempt=other@1970-01-01T02:00:00Z", TopicRules.Of(_cluster.Image).All[0].Text);
+        Assert.Equal(ErrorCode.PolicyViolation, Set("orders", "retention.ms", "99"));
+    }
+
+    [Theory]
+    [InlineData("app-counts-repartition", true)]
+    [InlineData("app-join-subscription-registration-topic", true)]
+    [InlineData("app-join-subscription-response-topic", true)]
+    [InlineData("app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic", true)]
+    [InlineData("app-counts-changelog", false)]
+    [InlineData("app-topic", false)]
+    public void Streams_may_delete_only_from_its_repartition_topics(string name, bool isAllowed)
+    {
+        _cluster.Create(name);
+        SetRule("protected=true");
+
+        var shape = TopicShape.Of(_cluster.Image, _cluster.Image.Topics.Find(name)!);
+
+        Assert.Equal(isAllowed, !TopicRules.Of(_cluster.Image).CheckRecordDeletion(shape).IsFailure);
     }
 
     [Fact]

@@ -83,6 +83,19 @@ public sealed class TopicSuccessionTests
     }
 
     [Theory]
+    [InlineData(MirrorSetting.Backup, ErrorCode.None)]
+    [InlineData("other-cluster", ErrorCode.PolicyViolation)]
+    public void Only_a_restore_replaces_a_protected_topic(string source, ErrorCode expected)
+    {
+        _cluster.Configure(ConfigResource.ClusterDefault, "barnabas.topic.rule.all", "protected=true");
+        CreateTopicsRequest request = Creation(Condition(_id, "held"));
+        request.Topics[0].Configs[0].Value = $"{new MirrorSetting(source, "x", _id)}";
+
+        Assert.Equal(expected, Create(request));
+        Assert.Equal(expected != ErrorCode.None, Orders.Id == _id);
+    }
+
+    [Theory]
     [InlineData(70, 70)]
     [InlineData(int.MaxValue, int.MaxValue / 2)]
     public void A_deleted_topic_returns_to_its_brokers_that_run(int requestedEpoch, int epoch)

@@ -44,7 +44,7 @@ public sealed class RulesAndUndoTests
     }
 
     [Fact]
-    public async Task A_protected_topic_is_replaced_only_once_it_is_exempt_and_may_stay_as_it_was()
+    public async Task A_protected_topic_gets_its_records_back_and_may_stay_as_it_was()
     {
         await using var site = await LostCluster.StartAsync(1);
         await site.WriteAsync(Orders, "a0", "a1");
@@ -53,9 +53,7 @@ public sealed class RulesAndUndoTests
         await site.Kafka.ChangeRulesAsync("set keep protected=true");
         await site.Kafka.ChangeRulesAsync("set all replicas=3.. name=prod.*");
 
-        Assert.Contains("barnabas rules exempt keep orders", (await site.UndoAsync()).Failed().Error);
         await site.WriteAsync(Orders, "a2");
-        await site.Kafka.ChangeRulesAsync("exempt keep orders");
         (await site.UndoAsync()).Succeeded();
 
         Assert.Equal([(0, "a0"), (1, "a1"), (2, "a2")], await site.ReadAsync(Orders));

@@ -127,7 +127,7 @@ public sealed class RulesToolTests : IAsyncLifetime
     [Fact]
     public async Task Automatic_creation_obeys_and_the_exemptions_of_the_manual_let_Streams_and_Connect_work()
     {
-        await _cluster.ChangeRulesAsync("set all name=prod\\..* retention.ms=1d..30d except=*-changelog|*-repartition|connect-*");
+        await _cluster.ChangeRulesAsync("set all name=prod\\..* retention.ms=1d..30d except=@streams|connect-*");
         await _cluster.ChangeRulesAsync("set keep protected=true");
         await using var producer = _cluster.CreateProducer<string, string>();
 

@@ -27,7 +27,9 @@ internal sealed class AuditedAuthorizer(IAuthorizer? acls, Func<MetadataImage> i
         bool isAllowed = acls?.Allows(context, right, name, isProbe) != false;
         if (!isProbe && (!isAllowed || ReachesData(right, context.ApiKey)))
         {
-            audit.Note(context.Connection, right, name, isAllowed, Enum.GetName(context.ApiKey), context.ClientId);
+            // A deletion checks first whether the client may see the topic.
+            Right asked = context.ApiKey == ApiKey.DeleteTopics && right == Right.DescribeTopic ? Right.DeleteTopic : right;
+            audit.Note(context.Connection, asked, name, isAllowed, Enum.GetName(context.ApiKey), context.ClientId);
         }
 
         return isAllowed;

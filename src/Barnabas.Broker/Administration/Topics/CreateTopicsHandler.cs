@@ -2,6 +2,7 @@ using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -37,14 +38,19 @@ internal sealed class CreateTopicsHandler(IActiveController controller, TimeProv
     private static bool MayCreateAll(RequestContext context, CreateTopicsRequest request) =>
         context.Has(Right.CreateInCluster) || (request.Topics.TrueForAll(static topic => TopicName.IsInternal(topic.Name)) && context.Has(Right.ClusterAction));
 
-    /// <summary>A topic with a condition replaces another, so it also needs the permission to delete.</summary>
+    /// <summary>
+    /// A topic with a condition replaces another, so it also needs the permission to delete. No controller can tell
+    /// whether the records come back, so replacing a protected topic needs the permission with which it could be exempted.
+    /// </summary>
     private static List<CreateTopicsRequest.CreatableTopic> TakeRefusedReplacements(RequestContext context, CreateTopicsRequest request)
     {
         HashSet<CreateTopicsRequest.CreatableTopic> refused =
         [
             .. from topic in request.Topics
                where ExtensionField.Has(ExtensionTags.TopicCondition, topic.UnknownTaggedFields)
-               where !context.Has(Right.DeleteInCluster) && !context.May(Right.DeleteTopic, topic.Name)
+               let isProtected = context.Change is { Before: var image } && TopicRules.Of(image).ProtectorOf(topic.Name) is not null
+               where (!context.Has(Right.DeleteInCluster) && !context.May(Right.DeleteTopic, topic.Name))
+                   || (isProtected && !context.May(Right.AlterClusterConfigs))
                select topic,
         ];
         request.Topics.RemoveAll(refused.Contains);

@@ -399,6 +399,7 @@ internal sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDis
             || HasMoreAfter(static (controller, context) => controller.Sickness.Review(controller.Image, context))
             || HasMoreAfter(static (controller, context) => controller.ElectLeadersWhenDue(context))
             || HasMoreAfter(static (controller, context) => controller.RemoveExpiredTokensWhenDue(context))
+            || HasMoreAfter(static (controller, context) => controller.EndExemptions(context))
             || HasMoreAfter(static (controller, _) => controller.Migration.FinalizeWhenDue(controller.Image));
         if (_areDutiesQueued)
         {

@@ -11,6 +11,7 @@ using Barnabas.Broker.RemoteLogs;
 using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Images;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Records;
 using Microsoft.Extensions.Logging;
 
@@ -32,6 +33,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
     private readonly StoragePart _storage;
     private readonly LeaderMoves _leaders;
     private readonly ReplicaMetrics _metrics;
+    private readonly InheritedLimits _limits;
     private readonly ILogger _logger;
 
     public ReplicationPart(NodeContext node, NodeLinks links, StoragePart storage, MetadataPart metadata, RemoteTier? tier)
@@ -87,12 +89,15 @@ internal sealed partial class ReplicationPart : BackgroundPart
             Replaced = new ReplacedDisks(node.Configuration, logs, storage.Context.Disk),
             VerifiedTopics = () => source.VerifiedTopics,
         };
+        _limits = new(node.Current, storage.Context.Disk, LogDirectory.FullPath(node.Configuration.MetadataLogDir), _logger);
+        node.Current.EndangersTopic = _limits.Pauses;
         Moves = new(Partitions, logs, node.Current, Throttles.Directories, Directories.Report, Tasks, Report, _logger);
         Tasks.Every("checking the followers", CheckInterval, CheckFollowers);
         Tasks.Every("handing over stalled replicas", CheckInterval, CheckStalls);
         node.Checks.Add("its disks", new StorageCheck(storage, Unhealthy, () => source.Image, metadataDirectory).RunAsync);
         node.Checks.AddInstant("the partitions that it leads", new LeadershipCheck(Partitions, Publisher, () => source.Image).Run);
         node.Checks.AddInstant("the leaders that it follows", silent.Check);
+        node.Checks.AddInstant("the limits of protected topics", _limits.Report);
         node.Checks.AddInstant("its traffic", Traffic.Report);
     }
 
@@ -135,6 +140,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
     [
         _leaders,
         Throttles,
+        _metadata.Hosting.Before(_limits),
         _metadata.Hosting.Before(new AbsencePublisher(_node.Id, _storage.Logs, Partitions, Publisher)),
         _metadata.Hosting.Before(Directories),
         _metadata.Hosting.Before(Moves),

@@ -1,6 +1,7 @@
 using System.Net;
 using Barnabas.Broker.Requests;
 using Barnabas.Memory;
+using Barnabas.Metadata.Security;
 using Barnabas.Network.Brokers;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Diagnostics;
@@ -20,6 +21,7 @@ internal sealed partial class AccessAudit(int nodeId, long intervalMs, TimeProvi
     public const int MaxLinesPerSecond = 1000;
 
     private readonly AuditTable _table = new(intervalMs, MaxBytes);
+    private long _changes;
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -47,6 +49,20 @@ internal sealed partial class AccessAudit(int nodeId, long intervalMs, TimeProvi
         var client = new ClientConnection(service, new IPEndPoint(peer, 0));
         string route = $"{method} {target.Split('?', 2)[0]}";
         Note(new AuditKey(service, principal?.ToString(), client.Host, route, isAllowed), client, null, null);
+    }
+
+    /// <summary>Notes a change with its description, or the refusal of one with the reason.</summary>
+    public void NoteChange(ChangeAuthor author, ResourceType type, string? resource, string text, bool isAllowed)
+    {
+        var key = new AuditKey(author.Service, author.Principal, author.Host, author.Operation, isAllowed)
+        {
+            ResourceType = Enum.GetName(type),
+            Resource = resource,
+            Change = new AuditedChange(text, isAllowed ? Interlocked.Increment(ref _changes) : 0, author.IsForwarded),
+        };
+        string? clientId = author.ClientId is null ? null : PrintableText.Truncate(author.ClientId, AuditDetails.MaxClientId);
+        string owner = MemoryOwners.Of(author.Principal, IPAddress.TryParse(author.Host, out var address) ? address : null);
+        _table.Add(key, new AuditDetails(NowMs, author.Request, clientId), owner);
     }
 
     /// <summary>Writes one second's worth of lines, and may wait for the log. Returns whether more may be due.</summary>

@@ -8,7 +8,11 @@ namespace Barnabas.Broker.Auditing;
 internal static class AuditJson
 {
     private const int BaseEvent = 0, Authentication = 3002, ApiActivity = 6003;
-    private const int Logon = 1, Read = 2, Update = 3, Other = 99;
+    private const int Logon = 1, Create = 1, Read = 2, Update = 3, Delete = 4, Other = 99;
+    private const int Success = 1, Failure = 2;
+    private const int Informational = 1, Low = 2, Medium = 3;
+    private const int OpenId = 4;
+    private const string SchemaVersion = "1.3.0";
 
     public static string Of(AuditLine line, int nodeId) => Write(json =>
     {
@@ -17,6 +21,13 @@ internal static class AuditJson
         json.WriteNumber("start_time", line.FirstMs);
         json.WriteNumber("count", line.Count);
         json.WriteString("status", key.IsAllowed ? "Success" : "Failure");
+        json.WriteNumber("status_id", key.IsAllowed ? Success : Failure);
+        json.WriteNumber("severity_id", key.IsAllowed ? Informational : Low);
+        if (key.Change is { } change)
+        {
+            json.WriteString("message", change.Text);
+        }
+
         WriteNested(json, "src_endpoint", "ip", key.Host);
         if (key.Operation == AuditKey.Login)
         {
@@ -35,6 +46,11 @@ internal static class AuditJson
             json.WriteString("client_id", line.Latest.ClientId);
         }
 
+        if (key.Change is { IsForwarded: true })
+        {
+            json.WriteBoolean("forwarded", true);
+        }
+
         json.WriteEndObject();
     });
 
@@ -43,7 +59,8 @@ internal static class AuditJson
         json.WriteNumber("time", timeMs);
         json.WriteNumber("count", count);
         json.WriteString("message", "The audit has dropped accesses, because their clients have used up their share of its memory");
-        WriteClass(json, BaseEvent, Other);
+        json.WriteNumber("severity_id", Medium);
+        WriteClass(json, BaseEvent, Other, "Drop");
         json.WriteStartObject("unmapped");
         json.WriteNumber("node_id", nodeId);
         json.WriteString("latest_client", owner);
@@ -52,22 +69,19 @@ internal static class AuditJson
 
     private static void WriteLogin(Utf8JsonWriter json, AuditLine line)
     {
-        WriteNested(json, "user", "name", line.Key.Principal);
+        WriteUser(json, line.Key.Principal);
         WriteNested(json, "service", "name", line.Key.Service);
         json.WriteString("auth_protocol", line.Latest.Request);
-        WriteClass(json, Authentication, Logon);
+        json.WriteNumber("auth_protocol_id", line.Latest.Request == "OpenID" ? OpenId : Other);
+        WriteClass(json, Authentication, Logon, AuditKey.Login);
     }
 
     private static void WriteAccess(Utf8JsonWriter json, AuditLine line)
     {
         AuditKey key = line.Key;
-        if (key.Principal is not null)
-        {
-            json.WriteStartObject("actor");
-            WriteNested(json, "user", "name", key.Principal);
-            json.WriteEndObject();
-        }
-
+        json.WriteStartObject("actor");
+        WriteUser(json, key.Principal);
+        json.WriteEndObject();
         json.WriteStartObject("api");
         json.WriteString("operation", key.Operation);
         WriteNested(json, "service", "name", key.Service);
@@ -82,23 +96,42 @@ internal static class AuditJson
             json.WriteEndArray();
         }
 
-        WriteClass(json, ApiActivity, key.Operation switch { "Read" => Read, "Write" => Update, _ => Other });
+        var (activity, name) = key.Operation switch
+        {
+            "Create" => (Create, nameof(Create)),
+            "Read" => (Read, nameof(Read)),
+            "Write" or "Alter" or "AlterConfigs" => (Update, nameof(Update)),
+            "Delete" => (Delete, nameof(Delete)),
+            var other => (Other, other.Split(' ')[0]),
+        };
+        WriteClass(json, ApiActivity, activity, name);
     }
 
-    private static void WriteClass(Utf8JsonWriter json, int eventClass, int activity)
+    /// <summary>OCSF requires a user with a name or an id, even if the client is unknown.</summary>
+    private static void WriteUser(Utf8JsonWriter json, string? principal) =>
+        WriteNested(json, "user", principal is null ? "uid" : "name", principal ?? "unknown");
+
+    private static void WriteClass(Utf8JsonWriter json, int eventClass, int activity, string activityName)
     {
+        json.WriteNumber("category_uid", eventClass / 1000);
         json.WriteNumber("class_uid", eventClass);
         json.WriteNumber("activity_id", activity);
+        json.WriteString("activity_name", activityName);
+        json.WriteNumber("type_uid", (eventClass * 100) + activity);
+        json.WriteStartObject("metadata");
+        json.WriteString("version", SchemaVersion);
+        json.WriteStartObject("product");
+        json.WriteString("name", "Barnabas");
+        json.WriteString("vendor_name", "Barnabas");
+        json.WriteEndObject();
+        json.WriteEndObject();
     }
 
-    private static void WriteNested(Utf8JsonWriter json, string parent, string name, string? value)
+    private static void WriteNested(Utf8JsonWriter json, string parent, string name, string value)
     {
-        if (value is not null)
-        {
-            json.WriteStartObject(parent);
-            json.WriteString(name, value);
-            json.WriteEndObject();
-        }
+        json.WriteStartObject(parent);
+        json.WriteString(name, value);
+        json.WriteEndObject();
     }
 
     private static string Write(Action<Utf8JsonWriter> writeFields)

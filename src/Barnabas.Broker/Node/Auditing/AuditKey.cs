@@ -23,10 +23,20 @@ internal readonly record struct AuditKey(string Service, string? Principal, stri
 
     public string? Resource { get; init => field = Cut(value); }
 
-    public int TextLength => Service.Length + Host.Length + Operation.Length + (Principal?.Length ?? 0) + (Resource?.Length ?? 0);
+    /// <summary>Null for an access.</summary>
+    public AuditedChange? Change { get; init; }
+
+    public int TextLength =>
+        Service.Length + Host.Length + Operation.Length + (Principal?.Length ?? 0) + (Resource?.Length ?? 0) + (Change?.Text.Length ?? 0);
 
     /// <summary>Every request pays for the hash, so it leaves out the fields that have few values.</summary>
-    public override int GetHashCode() => HashCode.Combine(Principal, Host, Resource ?? Operation);
+    public override int GetHashCode() => HashCode.Combine(Principal, Host, Resource ?? Operation, Change);
 
     private static string? Cut(string? text) => text is null ? null : PrintableText.Truncate(text, MaxText);
 }
+
+/// <summary>A change, or its refusal. Immutable.</summary>
+/// <param name="Text">What has changed, or why it was refused.</param>
+/// <param name="Number">Gives each change a line of its own. Zero for refusals, whose repeats share a line.</param>
+/// <param name="IsForwarded">Whether a broker has passed it on to this controller, and has a line too.</param>
+internal sealed record AuditedChange(string Text, long Number, bool IsForwarded);

@@ -73,7 +73,15 @@ internal sealed class AuditTable(long intervalMs, long maxBytes)
             {
                 Entry entry = client.Due.Dequeue();
                 lines.Add(entry.Take());
-                _resting.Enqueue((entry, nowMs + intervalMs));
+                if (entry.Key.Change is { Number: > 0 })
+                {
+                    Forget(entry);
+                }
+                else
+                {
+                    _resting.Enqueue((entry, nowMs + intervalMs));
+                }
+
                 if (client.Due.Count > 0)
                 {
                     _turns.Enqueue(client);

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.History;
 using Barnabas.Broker.Requests;
@@ -16,9 +17,9 @@ namespace Barnabas.Broker.Changes;
 
 /// <summary>
 /// Logs who changed what, and from where. It follows requests and not the metadata, so it knows the client, works in both
-/// modes, and repeats nothing at a start. Thread-safe.
+/// modes, and repeats nothing at a start. The audit gets the same changes, and those that a rule has refused. Thread-safe.
 /// </summary>
-internal sealed partial class ChangeLog(ILogger logger, ChangeHistory? history = null) : IChangeObserver
+internal sealed partial class ChangeLog(ILogger logger, ChangeHistory? history = null, AccessAudit? audit = null) : IChangeObserver
 {
     public const string Name = "barnabas.changes";
 
@@ -35,11 +36,12 @@ internal sealed partial class ChangeLog(ILogger logger, ChangeHistory? history =
             return;
         }
 
-        Write(context, ChangingApis.Find(request.ApiKey)!(context, request, response));
+        Write(context, request.ApiKey, ChangingApis.Find(request.ApiKey)!(context, request, response));
+        AuditRefusals(context, request.ApiKey, response, context.Change!.Before);
     }
 
     public void OnChangingLogLevels(RequestContext context) =>
-        Write(context, [new Change(ErrorCode.None, "changed the log levels of this node")]);
+        Write(context, context.ApiKey, [new Change(ErrorCode.None, "changed the log levels of this node")]);
 
     /// <summary>Creates topics on their first use by a client or, if that is null, by this node.</summary>
     public async Task<CreateTopicsResponse> CreateTopicsAsync(
@@ -50,39 +52,63 @@ internal sealed partial class ChangeLog(ILogger logger, ChangeHistory? history =
         var changes = TopicChanges.Of(request, response);
         if (client is null)
         {
-            Write("This node", changes, isRemembered: false);
+            Write(ChangeAuthor.ThisNode, "This node", changes, isRemembered: false);
         }
         else
         {
-            Write(client, changes, ", on first use");
+            Write(client, ApiKey.CreateTopics, changes, ", on first use");
+            AuditRefusals(client, ApiKey.CreateTopics, response, MetadataImage.Empty);
         }
 
         return response;
     }
 
-    public void Write(string principal, string host, string way, params IEnumerable<Change> changes) =>
-        Write(AuthorOf(principal, host, way), changes, isRemembered: false);
-
-    private static string AuthorOf(string principal, string host, string way) => $"{Quote(principal)} at {host} ({way})";
-
-    /// <summary>The broker that has forwarded a change remembers it, so the controller only logs it.</summary>
-    private void Write(RequestContext context, IEnumerable<Change> changes, string occasion = "")
+    /// <summary>For changes over HTTP. The text of a refused one is the reason.</summary>
+    public void Write(ChangeAuthor author, string way, params IEnumerable<Change> changes)
     {
-        string way = $"client {Quote(context.ClientId)}{(context.IsForwarded ? ", forwarded" : occasion)}";
-        Write(AuthorOf(context.Connection.PrincipalText, context.Connection.Host, way), changes, isRemembered: !context.IsForwarded);
+        Write(author, TextOf(author, way), changes, isRemembered: false);
+        foreach (Change refused in changes.Where(static change => IsRefusal(change.Outcome)))
+        {
+            Audit(author, refused, refused.Text);
+        }
     }
 
-    private void Write(string author, IEnumerable<Change> changes, bool isRemembered)
+    private static string TextOf(ChangeAuthor author, string way) => $"{Quote(author.Principal)} at {author.Host} ({way})";
+
+    private void AuditRefusals(RequestContext context, ApiKey api, IResponse response, MetadataImage image)
+    {
+        foreach (Change refused in audit is null ? [] : RefusedChanges.In(response, image))
+        {
+            Audit(ChangeAuthor.Of(context, api), refused, PrintableText.Truncate(refused.Text, MaxText));
+        }
+    }
+
+    private void Audit(ChangeAuthor author, Change change, string text)
+    {
+        var (right, name) = change.Rights.FirstOrDefault((Right.DescribeCluster, Acl.ClusterName));
+        audit?.NoteChange(author, right.Type, name, text, isAllowed: !IsRefusal(change.Outcome));
+    }
+
+    /// <summary>The broker that has forwarded a change remembers it, so the controller only logs it.</summary>
+    private void Write(RequestContext context, ApiKey api, IEnumerable<Change> changes, string occasion = "")
+    {
+        string way = $"client {Quote(context.ClientId)}{(context.IsForwarded ? ", forwarded" : occasion)}";
+        var author = ChangeAuthor.Of(context, api);
+        Write(author, TextOf(author, way), changes, isRemembered: !context.IsForwarded);
+    }
+
+    private void Write(ChangeAuthor author, string who, IEnumerable<Change> changes, bool isRemembered)
     {
         foreach (Change change in changes.Where(static change => !IsRefusal(change.Outcome)))
         {
             string doubt = change.Outcome == ErrorCode.None ? "" : "timed out, but may have ";
             string text = doubt + PrintableText.Truncate(change.Text, MaxText);
-            LogChange(author, text);
+            LogChange(who, text);
+            Audit(author, change, text);
             if (isRemembered)
             {
                 var rights = change.Rights is [] ? change.Needs(Right.DescribeCluster, Acl.ClusterName).Rights : change.Rights;
-                history?.Add($"{author} {text}", [.. rights.Select(static needed => ToMessage(needed.Right, needed.Name))]);
+                history?.Add($"{who} {text}", [.. rights.Select(static needed => ToMessage(needed.Right, needed.Name))]);
             }
         }
     }

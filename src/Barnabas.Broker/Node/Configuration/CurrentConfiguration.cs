@@ -22,6 +22,9 @@ internal sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetad
 
     internal Func<string, MetadataImage, bool>? PausesCleanup { get; init; }
 
+    /// <summary>Whether this broker's defaults would let a protected topic keep less. Set during the start.</summary>
+    internal Func<string, bool>? EndangersTopic { get; set; }
+
     /// <summary>Changes when <see cref="PausesCleanup"/> may answer differently for the same metadata.</summary>
     internal Func<int>? PauseRevision { get; init; }
 
@@ -51,7 +54,7 @@ internal sealed class CurrentConfiguration(BrokerConfiguration initial) : IMetad
     /// <summary>The settings for this broker's replicas of a topic. Called on the metadata loop.</summary>
     internal TopicConfiguration ForReplicas(string topic, MetadataImage image)
     {
-        bool pausesCleanup = _isMetadataUnverified || PausesCleanup?.Invoke(topic, image) == true;
+        bool pausesCleanup = _isMetadataUnverified || PausesCleanup?.Invoke(topic, image) == true || EndangersTopic?.Invoke(topic) == true;
         return _value.ForReplicas(topic, image.Configurations.OfTopic(topic), pausesCleanup);
     }
 

@@ -38,7 +38,8 @@ internal sealed class NodeContext(BrokerOptions options, CurrentConfiguration cu
 
     public NodeHistory History => history;
 
-    public ChangeLog Changes { get; } = new(options.Logging.CreateLogger(ChangeLog.Name), history.Changes);
+    /// <summary>Created on first use, because it needs the audit. It has no state of its own, so a second instance is harmless.</summary>
+    public ChangeLog Changes => field ??= new(options.Logging.CreateLogger(ChangeLog.Name), history.Changes, Audit);
 
     /// <summary>Null unless the audit of access is on.</summary>
     public AccessAudit? Audit { get; } = options.Configuration.Get(SecurityConfigs.AuditEnable)

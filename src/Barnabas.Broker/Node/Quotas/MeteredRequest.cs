@@ -24,6 +24,9 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
     /// <summary>How long a consumer stays above its quota; until then it gets no records, on any of its connections.</summary>
     public int FetchDelayMs => FetchQuota is { } quota && !_isExempt ? quotas.RecordFetched(quota, 0) : 0;
 
+    /// <summary>For how long a producer was paused, which a request without a response cannot tell it.</summary>
+    public int DelayAtArrivalMs => _delayAtArrivalMs;
+
     /// <summary>For requests from other brokers, once they are authorized.</summary>
     public void Exempt() => _isExempt = true;
 
@@ -82,7 +85,8 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
         throttled?.ThrottleTimeMs = Math.Max(delayMs, _delayAtArrivalMs);
     }
 
-    private static long BytesOf(IResponse response) => response switch
+    /// <summary>The bytes of the records in a response.</summary>
+    public static long BytesOf(IResponse response) => response switch
     {
         FetchResponse fetched => fetched.Responses.Sum(static topic => topic.Partitions.Sum(static partition => (long)Math.Max(partition.Records.Length, 0))),
         ShareFetchResponse shared => shared.Responses.Sum(static topic => topic.Partitions.Sum(static partition => (long)partition.Records.Length)),

@@ -25,6 +25,7 @@ internal sealed class RequestContext
         ClientId = clientId;
         Connection = connection;
         _origin = origin;
+        Bytes = origin?.Frame.Length ?? 0;
         Memory = origin?.Memory;
         Threads = threads;
     }
@@ -42,6 +43,9 @@ internal sealed class RequestContext
 
     /// <summary>Set for ApiVersions requests of an unsupported version, which get an error in version 0.</summary>
     public bool IsUnsupportedVersion { get; init; }
+
+    /// <summary>The size of the request with its header; 0 for a request from this process.</summary>
+    internal int Bytes { get; }
 
     /// <summary>Whether a broker has forwarded the request in an Envelope. The connection then stands for the broker's client.</summary>
     internal bool IsForwarded { get; init; }

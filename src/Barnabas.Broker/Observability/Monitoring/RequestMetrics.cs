@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Requests;
+using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -9,7 +11,7 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Monitoring;
 
 /// <summary>Kafka's RequestMetrics. No label holds text that a client chose. Thread-safe.</summary>
-internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics traffic, TimeProvider time) : IRequestObserver
+internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics traffic, UserTraffic users, TimeProvider time) : IRequestObserver
 {
     private const string Prefix = "kafka.network.requestmetrics.";
 
@@ -23,17 +25,26 @@ internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics tra
         tags: null,
         new() { HistogramBucketBoundaries = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000, 30_000] });
 
-    public long? Begin() => _requests.Enabled || _time.Enabled || _errors.Enabled || _throttled.Enabled || traffic.CountsFetches ? time.GetTimestamp() : null;
+    public long? Begin() =>
+        _requests.Enabled || _time.Enabled || _errors.Enabled || _throttled.Enabled || traffic.CountsFetches || users.IsObserved ? time.GetTimestamp() : null;
 
     public void OnAnswered(RequestContext context, IResponse? response, long began)
     {
         KeyValuePair<string, object?> request = new("request", NameOf(context));
         _requests.Add(1, request);
         _time.Record(time.GetElapsedTime(began).TotalMilliseconds, request);
-        if (response is IThrottledResponse { ThrottleTimeMs: > 0 and var delayMs })
+        int delayMs = (response as IThrottledResponse)?.ThrottleTimeMs ?? context.Quotas?.DelayAtArrivalMs ?? 0;
+        if (delayMs > 0)
         {
             _throttled.Add(delayMs, request);
         }
+
+        bool isOfConsumer = context.IsFromFollower == false || response is ShareFetchResponse;
+        users.Add(
+            context.Connection.PrincipalText,
+            written: context.ApiKey == ApiKey.Produce ? context.Bytes : 0,
+            read: isOfConsumer && response is not null ? MeteredRequest.BytesOf(response) : 0,
+            Math.Max(delayMs, 0));
 
         if (response is FetchResponse fetched && context.IsFromFollower is { } byFollower)
         {

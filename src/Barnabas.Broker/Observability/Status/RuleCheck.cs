@@ -8,7 +8,7 @@ using Barnabas.Metadata.Status;
 
 namespace Barnabas.Broker.Status;
 
-/// <summary>Reports rules that are not enforced, and topics that do not comply. Stateless.</summary>
+/// <summary>Reports rules that are not enforced, exemptions, and topics that do not comply. Stateless.</summary>
 internal static class RuleCheck
 {
     public static void Run(Inspection inspection, INodeMetadata metadata, BrokerConfiguration configuration)
@@ -42,6 +42,16 @@ internal static class RuleCheck
         if (inspection.Query.IsForCluster && NonCompliant(image, rules, configuration) is [_, ..] topics)
         {
             inspection.Report(new Problem(ProblemKind.TopicsBreakRules, IsCritical: false, "", "") { Partitions = topics });
+        }
+
+        var exempt = rules.All.SelectMany(static rule => rule.Exemptions, static (rule, one) => (Rule: rule.Name, one.Topic, one.EndText)).ToList();
+        if (inspection.Query.IsForCluster && exempt.Count > 0)
+        {
+            inspection.Report(new Problem(ProblemKind.TopicsExempt, IsCritical: false, "", "")
+            {
+                Partitions = [.. exempt.Select(static one => new PartitionName(one.Topic))],
+                Details = [.. exempt.Take(Problem.MaxDetails).Select(static one => $"{one.Topic} from {one.Rule} until {one.EndText}")],
+            });
         }
     }
 

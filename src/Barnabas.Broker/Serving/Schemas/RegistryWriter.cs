@@ -1,8 +1,14 @@
+using Barnabas.Broker.Auditing;
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Rules;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Registry;
+using Barnabas.Schemas.Registry.Records;
 using Barnabas.Schemas.Rest;
 using Barnabas.Storage.Records;
 
@@ -75,8 +81,29 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
             return Respond(decision.Response);
         }
 
+        if (call.Method == "DELETE" && RefusalOf(decision.Records) is { } refusal)
+        {
+            Log(call, refusal);
+            return Respond(RegistryErrors.Forbidden(refusal.Text));
+        }
+
         return await RefuseBesideOthersAsync().WaitAsync(cancellation).ConfigureAwait(false)
             ?? await CommitAsync(partition, query.LeaderEpoch, snapshot.End, call, decision, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>A subject belongs to the topic before its last hyphen, which <c>key</c>, <c>value</c> or a record's name follows.</summary>
+    private Change? RefusalOf(IEnumerable<RegistryRecord> deletions)
+    {
+        MetadataImage image = context.Topic.Image;
+        var refusals = from record in deletions
+                       let key = RecordKey.Parse(record.Key)
+                       where key.Type is RecordKey.Schema or RecordKey.DeleteSubject
+                       let topic = key.Subject.Name[..Math.Max(key.Subject.Name.LastIndexOf('-'), 0)]
+                       where image.Topics.Find(topic) is not null
+                       let error = TopicRules.Of(image).CheckSchemaDeletion(topic)
+                       where error.IsFailure
+                       select (Change?)new Change(error.Code, error.Message!).Needs(Right.DeleteTopic, topic);
+        return refusals.FirstOrDefault();
     }
 
     private async Task<RegistryReply?> RefuseBesideOthersAsync()
@@ -132,8 +159,13 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
         }
     }
 
-    private void Log(ForwardedCall call, RegistryDecision decision, ErrorCode outcome) => context.Node.Changes.Write(
-        $"{call.Principal}", $"{call.Client}", "schema registry", decision.Records.Select(record => RegistryChanges.Of(record, outcome)));
+    private void Log(ForwardedCall call, RegistryDecision decision, ErrorCode outcome) =>
+        Log(call, decision.Records.Select(record => RegistryChanges.Of(record, outcome)));
+
+    private void Log(ForwardedCall call, params IEnumerable<Change> changes) => context.Node.Changes.Write(
+        new ChangeAuthor(AccessAudit.Registry, $"{call.Principal}", $"{call.Client}") { Operation = call.Method == "DELETE" ? "Delete" : "Alter" },
+        "schema registry",
+        changes);
 
     private byte[] BatchOf(IReadOnlyList<RegistryRecord> records)
     {

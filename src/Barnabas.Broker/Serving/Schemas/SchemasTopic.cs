@@ -24,6 +24,8 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
     /// <summary>How long a tombstone is certain to stay in the log.</summary>
     public long DeleteRetentionMs => Log.DeleteRetentionMs;
 
+    public MetadataImage Image => metadata.Image();
+
     private LogConfig Log
     {
         get

@@ -151,6 +151,19 @@ internal sealed class ConfigControl(IConfigValidator validator)
         }
     }
 
+    /// <summary>Removes from the rules the exemptions that have ended. The reply says whether there were any.</summary>
+    public static ControllerResult<bool> EndExemptions(MetadataImage image, long nowMs)
+    {
+        List<VersionedRecord> records =
+        [
+            .. from rule in TopicRules.Of(image).All
+               let lasting = rule.Exemptions.Where(one => one.End.ToUnixTimeMilliseconds() > nowMs).ToList()
+               where lasting.Count < rule.Exemptions.Count
+               select Record(ConfigResource.ClusterDefault, TopicRule.KeyPrefix + rule.Name, rule.TextWith(lasting)),
+        ];
+        return ControllerResults.Of(records, records.Count > 0);
+    }
+
     /// <summary>Builds the result. The records that clear ELRs go first, so that it is safe to split the records into several batches.</summary>
     private static ControllerResult<T> Conclude<T>(MetadataImage image, List<VersionedRecord> records, T response)
     {
@@ -317,9 +330,9 @@ internal sealed class ConfigControl(IConfigValidator validator)
             return error.IsFailure ? error : TopicRules.Of(image).CheckChange(shape, shape with { Settings = after });
         }
 
-        if (!error.IsFailure && resource == ConfigResource.ClusterDefault)
+        if (!error.IsFailure && resource.Type == ConfigResourceType.Broker)
         {
-            return TopicDefaults.CheckChange(image, after);
+            error = TopicDefaults.CheckChange(image, resource, after);
         }
 
         return error.IsFailure || isNew ? error : RequireExistence(image, resource);

@@ -21,8 +21,8 @@ internal sealed class TopicDefaults(IConfigValidator validator)
         return ValueOf(_values, key);
     };
 
-    /// <summary>Judges new cluster-wide settings as a change of each topic that inherits them.</summary>
-    public ApiError CheckChange(MetadataImage image, ImmutableSortedDictionary<string, string> clusterSettings)
+    /// <summary>Judges new settings of all brokers, or of one, as a change of each topic that inherits them.</summary>
+    public ApiError CheckChange(MetadataImage image, ConfigResource brokers, ImmutableSortedDictionary<string, string> settings)
     {
         TopicRules rules = TopicRules.Of(image);
         if (rules.IsEmpty)
@@ -30,8 +30,9 @@ internal sealed class TopicDefaults(IConfigValidator validator)
             return ApiError.None;
         }
 
-        var changed = Describe(new(image.Configurations.Resources.SetItem(ConfigResource.ClusterDefault, clusterSettings)));
-        Func<string, string?> before = In(image), after = key => ValueOf(changed, key);
+        var shared = brokers == ConfigResource.ClusterDefault ? ConfigurationsImage.NoValues : image.Configurations.Of(ConfigResource.ClusterDefault);
+        Dictionary<string, string?> present = Under(image.Configurations.Of(brokers)), changed = Under(settings);
+        Func<string, string?> before = key => ValueOf(present, key), after = key => ValueOf(changed, key);
         if (changed.Keys.All(key => before(key) == after(key)))
         {
             return ApiError.None;
@@ -40,6 +41,15 @@ internal sealed class TopicDefaults(IConfigValidator validator)
         return image.Topics.ById.Values.Select(topic => TopicShape.Of(image, topic))
             .Select(shape => rules.CheckChange(shape with { Defaults = before }, shape with { Defaults = after }))
             .FirstOrDefault(static error => error.IsFailure, ApiError.None);
+
+        // This controller's own dynamic settings would hide those of other brokers.
+        Dictionary<string, string?> Under(ImmutableSortedDictionary<string, string> own)
+        {
+            var all = shared.SetItems(own);
+            var values = Describe(new ConfigurationsImage(image.Configurations.Resources.Clear().SetItem(ConfigResource.ClusterDefault, all)));
+            values[Keeping.LateRecordsKey] = all.GetValueOrDefault(Keeping.LateRecordsKey);
+            return values;
+        }
     }
 
     private Dictionary<string, string?> Describe(ConfigurationsImage configurations) =>

@@ -126,9 +126,11 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
 
         var defaults = configs.TopicDefaults.In(image);
         var shape = new TopicShape(topic.Name, partitions.Count, partitions[0].Replicas.Length, settings) { Defaults = defaults };
-        if (TopicRules.Of(image).CheckChange(replaced is null ? null : replaced with { Defaults = defaults }, shape) is { IsFailure: true } breach)
+        TopicRules rules = TopicRules.Of(image);
+        error = replaced is null ? rules.CheckChange(null, shape) : rules.CheckReplacement(replaced with { Defaults = defaults }, shape);
+        if (error.IsFailure)
         {
-            return breach;
+            return error;
         }
 
         if (admit?.Invoke(partitions.Count) is { IsFailure: true } refusal)

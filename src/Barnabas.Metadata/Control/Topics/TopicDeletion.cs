@@ -16,7 +16,9 @@ internal sealed class TopicDeletion(ControllerOptions options)
     /// <summary>The first request version that has an error code for "deletion is disabled".</summary>
     private const short FirstVersionWithDeletionDisabled = 3;
 
-    public ControllerResult<DeleteTopicsResponse> Delete(MetadataImage image, DeleteTopicsRequest request, short version, PartitionAdmission? admit)
+    /// <summary>The rules judge a replacement together with the successor, and not here.</summary>
+    public ControllerResult<DeleteTopicsResponse> Delete(
+        MetadataImage image, DeleteTopicsRequest request, short version, PartitionAdmission? admit, bool isReplacement = false)
     {
         var response = new DeleteTopicsResponse();
         var records = new List<VersionedRecord>();
@@ -67,7 +69,7 @@ internal sealed class TopicDeletion(ControllerOptions options)
         {
             TopicImage topic = image.Topics.ById[result.TopicId];
             ApiError guard = TieringGuards.CheckDeletion(image, topic.Name);
-            guard = guard.IsFailure ? guard : TopicRules.Of(image).CheckDeletion(TopicShape.Of(image, topic));
+            guard = guard.IsFailure || isReplacement ? guard : TopicRules.Of(image).CheckDeletion(TopicShape.Of(image, topic));
             if ((guard.IsFailure ? guard : admit?.Invoke(topic.Partitions.Length)) is { IsFailure: true } refusal)
             {
                 (result.ErrorCode, result.ErrorMessage) = refusal;

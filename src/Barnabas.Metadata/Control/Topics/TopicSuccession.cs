@@ -94,7 +94,7 @@ internal sealed class TopicSuccession(TopicControl topics, TopicDeletion deletio
         }
 
         var request = new DeleteTopicsRequest { TopicNames = [wanted.Name] };
-        var deleted = deletion.Delete(image, request, DeleteTopicsRequest.HighestVersion, admit: null);
+        var deleted = deletion.Delete(image, request, DeleteTopicsRequest.HighestVersion, admit: null, isReplacement: true);
         records = deleted.Records;
         return new ApiError(deleted.Reply.Responses[0].ErrorCode, deleted.Reply.Responses[0].ErrorMessage);
     }

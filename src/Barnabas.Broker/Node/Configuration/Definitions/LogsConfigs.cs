@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration.Constraints;
+using Barnabas.Metadata.Rules;
 using static Barnabas.Broker.Configuration.ConfigImportance;
 using static Barnabas.Broker.Configuration.ConfigUpdateMode;
 
@@ -68,7 +69,7 @@ internal static class LogsConfigs
             .Doc("Interval between checks for segments to delete.");
 
     public static readonly ConfigKey<bool> LogKeepLateRecords =
-        Theme.Boolean("barnabas.log.keep.late.records", Low, ClusterWide).Default(true).Internal().ActedOn()
+        Theme.Boolean(Keeping.LateRecordsKey, Low, ClusterWide).Default(true).Internal().ActedOn()
             .Doc("Count a record's age from its append if its timestamp is earlier. With false, only timestamps count.");
 
     public static readonly ConfigKey<bool> LogCleanupPaused =
