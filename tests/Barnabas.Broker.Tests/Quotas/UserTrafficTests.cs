@@ -42,6 +42,6 @@ public sealed class UserTrafficTests
         Assert.All(bytes, static one => Assert.True(one is { Labels: ["User:ANONYMOUS"], Value: > 5000 and < 5500 }, $"{one}"));
 
         bool IsOfUsers(Instrument instrument) =>
-            instrument.Meter == cluster.Broker.Meter && instrument.Name.StartsWith("barnabas.user.", StringComparison.Ordinal);
+            cluster.Broker.Monitor.Instruments.Owns(instrument.Meter) && instrument.Name.StartsWith("barnabas.user.", StringComparison.Ordinal);
     }
 }

@@ -82,7 +82,7 @@ public sealed class ProtectionTests : IAsyncLifetime
             Assert.Contains("barnabas rules exempt production prod.orders", await refused.Content.ReadAsStringAsync());
         }
 
-        Assert.Contains("protects topic _schemas", (await _person.TryAsync("topics --delete --topic _schemas")).Failed().All);
+        Assert.Contains("protects topic _schemas", (await _cluster.Admin.DeleteTopicsAsync(["_schemas"]))["_schemas"].Error?.Message);
         await _log.LineAsync("deprived of its schemas");
         (await http.DeleteAsync("subjects/prod.unused-value")).EnsureSuccessStatusCode();
         await _cluster.ChangeRulesAsync("exempt production prod.orders");

@@ -44,6 +44,24 @@ public sealed class RulesAndUndoTests
     }
 
     [Fact]
+    public async Task A_protected_topic_gets_back_the_retention_that_it_had_before_it_was_compacted()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders", 1, ("retention.ms", "86400000"));
+        await site.WriteAsync(Orders, "a0", "a1");
+        await site.NextPointAsync();
+        await site.DeleteRecordsAsync(before: 1);
+        await site.SetAsync("cleanup.policy", "compact");
+        await site.Kafka.ChangeRulesAsync("set keep protected=true");
+
+        (await site.UndoAsync()).Succeeded();
+
+        Assert.Equal([(0, "a0"), (1, "a1")], await site.ReadAsync(Orders));
+        await site.UntilSetAsync("retention.ms", "86400000");
+        await site.UntilSetAsync("cleanup.policy", null);
+    }
+
+    [Fact]
     public async Task A_protected_topic_gets_its_records_back_and_may_stay_as_it_was()
     {
         await using var site = await LostCluster.StartAsync(1);

@@ -1,6 +1,8 @@
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Testing;
+using Barnabas.Tools.Tests.Policies;
 using Barnabas.Tools.Tests.Running;
 using static Barnabas.Tools.Tests.Restoring.UndoBench;
 
@@ -60,6 +62,23 @@ public sealed class UndoPermissionTests
         Assert.Contains("You need Create and Delete", refused.Error);
         Assert.DoesNotContain("will refuse producers", refused.Error);
         Assert.Equal(id, site.Kafka.Broker.Image.Topics.Find("orders")!.Id);
+    }
+
+    [Fact]
+    public async Task Replacing_a_protected_topic_needs_the_permission_to_exempt_it()
+    {
+        TestUser team = Owner.Reads("orders", "billing");
+        await using var site = await StartAsync(team);
+        await site.DeleteRecordsAsync(before: 1);
+        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> rule = new()
+        {
+            [ConfigResource.AllBrokers] = [ConfigAlteration.Set("barnabas.topic.rule.all", "protected=true")],
+        };
+        (await site.Kafka.Admin.IncrementalAlterConfigsAsync(rule)).EnsureSuccess();
+        await Poll.UntilAsync("the rule", LostCluster.Bound, () => site.Kafka.RulesText() != "");
+
+        Assert.Contains("AlterConfigs on the cluster", (await UndoAsync(site, team)).Failed().Error);
+        Assert.Equal([(1, "a1")], await site.ReadAsync(Orders));
     }
 
     private static async Task<LostCluster> StartAsync(params TestUser[] users)
