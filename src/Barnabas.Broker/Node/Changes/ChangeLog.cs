@@ -63,15 +63,11 @@ internal sealed partial class ChangeLog(ILogger logger, ChangeHistory? history =
         return response;
     }
 
-    /// <summary>For changes over HTTP. The text of a refused one is the reason.</summary>
-    public void Write(ChangeAuthor author, string way, params IEnumerable<Change> changes)
-    {
+    public void Write(ChangeAuthor author, string way, params IEnumerable<Change> changes) =>
         Write(author, TextOf(author, way), changes, isRemembered: false);
-        foreach (Change refused in changes.Where(static change => IsRefusal(change.Outcome)))
-        {
-            Audit(author, refused, refused.Text);
-        }
-    }
+
+    /// <summary>The text of a refused change is the reason.</summary>
+    public void AuditRefusal(ChangeAuthor author, Change refused) => Audit(author, refused, PrintableText.Truncate(refused.Text, MaxText));
 
     private static string TextOf(ChangeAuthor author, string way) => $"{Quote(author.Principal)} at {author.Host} ({way})";
 
@@ -79,7 +75,7 @@ internal sealed partial class ChangeLog(ILogger logger, ChangeHistory? history =
     {
         foreach (Change refused in audit is null ? [] : RefusedChanges.In(response, image))
         {
-            Audit(ChangeAuthor.Of(context, api), refused, PrintableText.Truncate(refused.Text, MaxText));
+            AuditRefusal(ChangeAuthor.Of(context, api), refused);
         }
     }
 

@@ -9,7 +9,6 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
 {
     private long _arrivedAt;
     private long _busyTicks;
-    private int _delayAtArrivalMs;
     private bool _isExempt;
 
     public Quota? ProduceQuota { get; init; }
@@ -25,7 +24,7 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
     public int FetchDelayMs => FetchQuota is { } quota && !_isExempt ? quotas.RecordFetched(quota, 0) : 0;
 
     /// <summary>For how long a producer was paused, which a request without a response cannot tell it.</summary>
-    public int DelayAtArrivalMs => _delayAtArrivalMs;
+    public int DelayAtArrivalMs { get; private set; }
 
     /// <summary>For requests from other brokers, once they are authorized.</summary>
     public void Exempt() => _isExempt = true;
@@ -34,9 +33,9 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
     public void OnArrived(int bytes)
     {
         _arrivedAt = time.GetTimestamp();
-        if (ProduceQuota is { } quota && (_delayAtArrivalMs = quotas.RecordProduced(quota, bytes)) > 0)
+        if (ProduceQuota is { } quota && (DelayAtArrivalMs = quotas.RecordProduced(quota, bytes)) > 0)
         {
-            quotas.Pause(connection, _delayAtArrivalMs);
+            quotas.Pause(connection, DelayAtArrivalMs);
         }
     }
 
@@ -82,7 +81,7 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
             quotas.Pause(connection, delayMs);
         }
 
-        throttled?.ThrottleTimeMs = Math.Max(delayMs, _delayAtArrivalMs);
+        throttled?.ThrottleTimeMs = Math.Max(delayMs, DelayAtArrivalMs);
     }
 
     /// <summary>The bytes of the records in a response.</summary>

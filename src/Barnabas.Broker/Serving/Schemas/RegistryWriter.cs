@@ -54,6 +54,9 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
 
     private static RegistryReply Respond(RegistryResponse response) => new() { Number = response.Status, Data = response.Body };
 
+    private static ChangeAuthor AuthorOf(ForwardedCall call) =>
+        new(AccessAudit.Registry, $"{call.Principal}", $"{call.Client}") { Operation = call.Method == "DELETE" ? "Delete" : "Alter" };
+
     private async Task<RegistryReply> WriteInTurnAsync(RegistryQuery query, ForwardedCall call, CancellationToken cancellation)
     {
         RegistryRequest request = new(call.Method, call.Target, call.Body);
@@ -83,7 +86,7 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
 
         if (call.Method == "DELETE" && RefusalOf(decision.Records) is { } refusal)
         {
-            Log(call, refusal);
+            context.Node.Changes.AuditRefusal(AuthorOf(call), refusal);
             return Respond(RegistryErrors.Forbidden(refusal.Text));
         }
 
@@ -159,13 +162,8 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
         }
     }
 
-    private void Log(ForwardedCall call, RegistryDecision decision, ErrorCode outcome) =>
-        Log(call, decision.Records.Select(record => RegistryChanges.Of(record, outcome)));
-
-    private void Log(ForwardedCall call, params IEnumerable<Change> changes) => context.Node.Changes.Write(
-        new ChangeAuthor(AccessAudit.Registry, $"{call.Principal}", $"{call.Client}") { Operation = call.Method == "DELETE" ? "Delete" : "Alter" },
-        "schema registry",
-        changes);
+    private void Log(ForwardedCall call, RegistryDecision decision, ErrorCode outcome) => context.Node.Changes.Write(
+        AuthorOf(call), "schema registry", decision.Records.Select(record => RegistryChanges.Of(record, outcome)));
 
     private byte[] BatchOf(IReadOnlyList<RegistryRecord> records)
     {
