@@ -10,7 +10,6 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
     private long _arrivedAt;
     private int _bytes;
     private long _busyTicks;
-    private int _delayAtArrivalMs;
     private bool _isExempt;
 
     public Quota? ProduceQuota { get; init; }
@@ -24,6 +23,9 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
 
     /// <summary>How long a consumer stays above its quota; until then it gets no records, on any of its connections.</summary>
     public int FetchDelayMs => FetchQuota is { } quota && !_isExempt ? quotas.RecordFetched(quota, 0) : 0;
+
+    /// <summary>For how long a producer was paused, which a request without a response cannot tell it.</summary>
+    public int DelayAtArrivalMs { get; private set; }
 
     /// <summary>For requests from other brokers and from an administrator's restore, once they are authorized.</summary>
     public void Exempt() => _isExempt = true;
@@ -44,9 +46,9 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
     public void OnHandled()
     {
         CountSince(_arrivedAt);
-        if (ProduceQuota is { } quota && !_isExempt && (_delayAtArrivalMs = quotas.RecordProduced(quota, _bytes)) > 0)
+        if (ProduceQuota is { } quota && !_isExempt && (DelayAtArrivalMs = quotas.RecordProduced(quota, _bytes)) > 0)
         {
-            quotas.Pause(connection, _delayAtArrivalMs);
+            quotas.Pause(connection, DelayAtArrivalMs);
         }
     }
 
@@ -89,10 +91,11 @@ internal sealed class MeteredRequest(ClientQuotas quotas, ConnectionContext conn
             quotas.Pause(connection, delayMs);
         }
 
-        throttled?.ThrottleTimeMs = Math.Max(delayMs, _delayAtArrivalMs);
+        throttled?.ThrottleTimeMs = Math.Max(delayMs, DelayAtArrivalMs);
     }
 
-    private static long BytesOf(IResponse response) => response switch
+    /// <summary>The bytes of the records in a response.</summary>
+    public static long BytesOf(IResponse response) => response switch
     {
         FetchResponse fetched => fetched.Responses.Sum(static topic => topic.Partitions.Sum(static partition => (long)Math.Max(partition.Records.Length, 0))),
         ShareFetchResponse shared => shared.Responses.Sum(static topic => topic.Partitions.Sum(static partition => (long)partition.Records.Length)),

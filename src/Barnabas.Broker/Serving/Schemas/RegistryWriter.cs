@@ -1,8 +1,14 @@
+using Barnabas.Broker.Auditing;
+using Barnabas.Broker.Changes;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Rules;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
 using Barnabas.Schemas.Registry;
+using Barnabas.Schemas.Registry.Records;
 using Barnabas.Schemas.Rest;
 using Barnabas.Storage.Records;
 
@@ -48,6 +54,9 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
 
     private static RegistryReply Respond(RegistryResponse response) => new() { Number = response.Status, Data = response.Body };
 
+    private static ChangeAuthor AuthorOf(ForwardedCall call) =>
+        new(AccessAudit.Registry, $"{call.Principal}", $"{call.Client}") { Operation = call.Method == "DELETE" ? "Delete" : "Alter" };
+
     private async Task<RegistryReply> WriteInTurnAsync(RegistryQuery query, ForwardedCall call, CancellationToken cancellation)
     {
         RegistryRequest request = new(call.Method, call.Target, call.Body);
@@ -75,8 +84,29 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
             return Respond(decision.Response);
         }
 
+        if (call.Method == "DELETE" && RefusalOf(decision.Records) is { } refusal)
+        {
+            context.Node.Changes.AuditRefusal(AuthorOf(call), refusal);
+            return Respond(RegistryErrors.Forbidden(refusal.Text));
+        }
+
         return await RefuseBesideOthersAsync().WaitAsync(cancellation).ConfigureAwait(false)
             ?? await CommitAsync(partition, query.LeaderEpoch, snapshot.End, call, decision, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>A subject belongs to the topic before its last hyphen, which <c>key</c>, <c>value</c> or a record's name follows.</summary>
+    private Change? RefusalOf(IEnumerable<RegistryRecord> deletions)
+    {
+        MetadataImage image = context.Topic.Image;
+        var refusals = from record in deletions
+                       let key = RecordKey.Parse(record.Key)
+                       where key.Type is RecordKey.Schema or RecordKey.DeleteSubject
+                       let topic = key.Subject.Name[..Math.Max(key.Subject.Name.LastIndexOf('-'), 0)]
+                       where image.Topics.Find(topic) is not null
+                       let error = TopicRules.Of(image).CheckSchemaDeletion(topic)
+                       where error.IsFailure
+                       select (Change?)new Change(error.Code, error.Message!).Needs(Right.DeleteTopic, topic);
+        return refusals.FirstOrDefault();
     }
 
     private async Task<RegistryReply?> RefuseBesideOthersAsync()
@@ -133,7 +163,7 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
     }
 
     private void Log(ForwardedCall call, RegistryDecision decision, ErrorCode outcome) => context.Node.Changes.Write(
-        $"{call.Principal}", $"{call.Client}", "schema registry", decision.Records.Select(record => RegistryChanges.Of(record, outcome)));
+        AuthorOf(call), "schema registry", decision.Records.Select(record => RegistryChanges.Of(record, outcome)));
 
     private byte[] BatchOf(IReadOnlyList<RegistryRecord> records)
     {
