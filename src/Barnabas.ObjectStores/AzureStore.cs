@@ -8,6 +8,7 @@ using Azure.Storage;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
+using Barnabas.Proxies;
 using Barnabas.Storage.Tiering.Stores;
 
 namespace Barnabas.ObjectStores;
@@ -166,8 +167,12 @@ internal sealed class AzureStore : CloudStore
         {
             { AccountKey: { } key } => new BlobServiceClient(endpoint, new StorageSharedKeyCredential(_address.Account, key), options),
             { SasToken: { } token } => new BlobServiceClient(endpoint, new AzureSasCredential(token), options),
-            _ => new BlobServiceClient(endpoint, new DefaultAzureCredential(), options),
+            _ => new BlobServiceClient(endpoint, new DefaultAzureCredential(LoginOptions()), options),
         };
+
+        // The library requests tokens on connections of its own, and takes a name of at most 24 characters.
+        static DefaultAzureCredentialOptions LoginOptions() =>
+            new() { Diagnostics = { ApplicationId = ProxyRule.Product[..Math.Min(ProxyRule.Product.Length, 24)] } };
     }
 
     private sealed class BlockUpload(BlockBlobClient blob, int parts) : IPartedUpload

@@ -1,15 +1,19 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using Barnabas.Protocol.Configuration;
 
 namespace Barnabas.Proxies;
 
 /// <summary>
 /// The handler below every HTTP client of ours. Requests go through the system's proxy, except those to loopback: a
 /// proxy would take that address for its own machine. A proxy that the caller sets, or that the program assigns to
-/// <see cref="HttpClient.DefaultProxy"/>, gets those requests too, because it may be a tunnel. Thread-safe.
+/// <see cref="HttpClient.DefaultProxy"/>, gets those requests too, because it may be a tunnel.
+/// Each request names the product, because firewalls refuse requests without a User-Agent. Thread-safe.
 /// </summary>
 internal sealed partial class ProxyRule : HttpMessageHandler
 {
+    private const string UserAgent = "User-Agent";
+
     // Two handlers, because a wrapper around the system's proxy would lose Windows' failover between several proxies.
     private readonly HttpMessageInvoker _toLoopback;
     private readonly HttpMessageInvoker _toOthers;
@@ -27,6 +31,8 @@ internal sealed partial class ProxyRule : HttpMessageHandler
         _toLoopback = new HttpMessageInvoker(toLoopback);
         _toOthers = new HttpMessageInvoker(toOthers);
     }
+
+    public static string Product { get; } = $"Barnabas/{BuildVersion.Current}";
 
     /// <summary>Sentences to append to the error of a request, which name the system's proxy. Empty if it was not used.</summary>
     public static string AdviceFor(Uri? url)
@@ -48,7 +54,7 @@ internal sealed partial class ProxyRule : HttpMessageHandler
     {
         try
         {
-            return HandlerFor(request).Send(request, cancellationToken);
+            return HandlerFor(request).Send(Named(request), cancellationToken);
         }
         catch (HttpRequestException failure) when (failure.Message.Contains('@'))
         {
@@ -60,7 +66,7 @@ internal sealed partial class ProxyRule : HttpMessageHandler
     {
         try
         {
-            return await HandlerFor(request).SendAsync(request, cancellationToken).ConfigureAwait(false);
+            return await HandlerFor(request).SendAsync(Named(request), cancellationToken).ConfigureAwait(false);
         }
         catch (HttpRequestException failure) when (failure.Message.Contains('@'))
         {
@@ -77,6 +83,17 @@ internal sealed partial class ProxyRule : HttpMessageHandler
         }
 
         base.Dispose(disposing);
+    }
+
+    /// <summary>The product follows what a library says of itself. A request that is sent again has the name already.</summary>
+    private static HttpRequestMessage Named(HttpRequestMessage request)
+    {
+        if (!request.Headers.NonValidated.TryGetValues(UserAgent, out var named) || !named.ToString().Contains(Product, StringComparison.Ordinal))
+        {
+            request.Headers.TryAddWithoutValidation(UserAgent, Product);
+        }
+
+        return request;
     }
 
     /// <summary>Only the namespace tells the proxies that .NET derives from the system's settings from a program's own.</summary>

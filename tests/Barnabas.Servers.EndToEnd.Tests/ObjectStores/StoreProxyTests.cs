@@ -34,7 +34,10 @@ public sealed class StoreProxyTests
         using IObjectStore store = Open(url);
 
         Task deletion = store.DeleteAsync("key", default);
-        var response = (await server.GetContextAsync().WaitAsync(TimeSpan.FromSeconds(30))).Response;
+        HttpListenerContext call = await server.GetContextAsync().WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.Contains("Barnabas/", call.Request.UserAgent);
+        Assert.DoesNotContain("user-agent", call.Request.Headers["Authorization"] ?? "");
+        var response = call.Response;
         response.StatusCode = (int)HttpStatusCode.NoContent;
         response.Close();
         await deletion;
