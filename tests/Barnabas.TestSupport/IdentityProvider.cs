@@ -30,6 +30,9 @@ public sealed class IdentityProvider : IDisposable
 
     public bool IsDown { get; set; }
 
+    /// <summary>Runs before each response, and may delay it.</summary>
+    public Func<HttpListenerRequest, Task> OnRequest { get; set; } = static _ => Task.CompletedTask;
+
     /// <summary>Served instead of the real keys, unless null.</summary>
     public string? KeySet { get; set; }
 
@@ -67,6 +70,7 @@ public sealed class IdentityProvider : IDisposable
         {
             HttpListenerContext context = await _listener.GetContextAsync();
             string form = await new StreamReader(context.Request.InputStream).ReadToEndAsync();
+            await OnRequest(context.Request);
             (context.Response.StatusCode, string body) = IsDown ? (503, "") : context.Request.RawUrl == "/keys" ? Keys() : Token(context.Request.Headers["Authorization"], form);
             context.Response.ContentType = "application/json";
             context.Response.Close(Encoding.UTF8.GetBytes(body), willBlock: false);

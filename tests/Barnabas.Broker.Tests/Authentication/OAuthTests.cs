@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Errors;
 using Barnabas.Client.Security;
 
 namespace Barnabas.Broker.Tests.Authentication;
@@ -222,9 +223,52 @@ public sealed class OAuthTests : IAsyncLifetime
     public async Task A_client_without_a_token_says_why()
     {
         Assert.Contains("(invalid_client): check sasl.oauthbearer.client.credentials.client.id", await _node.RefusalAsync(Credentials("not-hunter2")));
-        Assert.Contains("The vault is sealed.", await _node.RefusalAsync(SaslOptions.OAuthBearer(static _ => throw new InvalidOperationException("The vault is sealed."))));
+        var failing = SaslOptions.OAuthBearer(static _ => throw new InvalidOperationException("The vault is sealed."));
+        Assert.Contains("The vault is sealed.", await TimeoutAsync(failing));
         _provider.IsDown = true;
-        Assert.Contains($"sasl.oauthbearer.token.endpoint.url ({_provider.TokenUrl})", await _node.RefusalAsync(Credentials(IdentityProvider.Secret)));
+        Assert.Contains($"sasl.oauthbearer.token.endpoint.url ({_provider.TokenUrl})", await TimeoutAsync(Credentials(IdentityProvider.Secret)));
+
+        async Task<string> TimeoutAsync(SaslOptions login)
+        {
+            await using AdminClient admin = new(_node.Client(new AdminOptions { RequestTimeoutMs = 3000, DefaultApiTimeoutMs = 3000 }, login));
+            return (await Assert.ThrowsAsync<KafkaTimeoutException>(() => admin.ListTopicsAsync())).Message;
+        }
+    }
+
+    [Fact]
+    public async Task The_first_request_for_a_token_is_retried_and_every_request_names_the_product()
+    {
+        List<string?> agents = [];
+        _provider.OnRequest = request =>
+        {
+            agents.Add(request.UserAgent);
+            _provider.IsDown = agents.Count < 3;
+            return Task.CompletedTask;
+        };
+
+        Assert.Equal("User:billing", await _node.LogInAsync(Credentials(IdentityProvider.Secret)));
+        Assert.Equal(1, _provider.KeyRequests);
+        Assert.All(agents, static agent => Assert.Matches(@"^Barnabas/\d+\.\d+\S*$", agent));
+    }
+
+    [Fact]
+    public async Task A_renewal_that_hangs_holds_up_no_login_with_a_valid_token()
+    {
+        TaskCompletionSource<OAuthToken> renewal = new();
+        int requests = 0;
+        await using AdminClient admin = _node.Admin(SaslOptions.OAuthBearer(_ => Interlocked.Increment(ref requests) > 1
+            ? renewal.Task
+            : Task.FromResult(new OAuthToken(_provider.Issue("alice"), _node.Time.GetUtcNow().AddHours(1)))));
+        await admin.ListTopicsAsync();
+
+        _node.Time.Skip(3000);
+        for (int login = 0; login < 2; login++)
+        {
+            _node.Broker.Disconnect();
+            await admin.ListTopicsAsync().WaitAsync(TimeSpan.FromSeconds(20));
+        }
+
+        await Poll.UntilAsync("one renewal has begun", TimeSpan.FromSeconds(20), () => Volatile.Read(ref requests) == 2);
     }
 
     [Fact]

@@ -5,7 +5,7 @@ internal sealed class BearerToken(string value, DateTimeOffset? expiresAt, IRead
 {
     public string Value { get; } = value;
 
-    /// <summary>Null if the token is to be used for one login only.</summary>
+    /// <summary>Null if the token is only for the logins that wait for it.</summary>
     public DateTimeOffset? ExpiresAt { get; } = expiresAt;
 
     public IReadOnlyDictionary<string, string> Extensions { get; } = extensions;

@@ -4,7 +4,8 @@ using Barnabas.Network.Brokers;
 namespace Barnabas.Network.Sasl.OAuth;
 
 /// <summary>
-/// Logs in with OAUTHBEARER (RFC 7628). Connections share a token until most of its lifetime is over; the next login then gets a new one. Thread-safe.
+/// Logs in with OAUTHBEARER (RFC 7628). Connections share a token until most of its lifetime is over. The next login then requests
+/// a new one, and waits for that only if the old one is no longer valid. Thread-safe.
 /// </summary>
 internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, Task<BearerToken>> source) : SaslLogin(settings)
 {
@@ -15,11 +16,15 @@ internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, 
 
     private static readonly TimeSpan TokenTimeout = TimeSpan.FromSeconds(25);
 
+    /// <summary>A token with less time left may expire on its way to the broker.</summary>
+    private static readonly TimeSpan MinTimeLeft = TimeSpan.FromSeconds(2);
+
     private readonly double _refreshFactor = settings.Number("sasl.login.refresh.window.factor") ?? 0.8;
-    private readonly Turn _turn = new(settings.Threads);
+    private readonly Lock _gate = new();
     private volatile BearerToken? _refused;
 
-    // Guarded by _turn.
+    // Guarded by _gate.
+    private Task<(BearerToken? Token, Exception? Failure)>? _request;
     private BearerToken? _token;
     private DateTimeOffset _obtainedAt;
     private long _obtainedMs;
@@ -40,34 +45,58 @@ internal sealed class OAuthLogin(SaslSettings settings, Func<CancellationToken, 
         }
     }
 
+    /// <exception cref="SaslException">The provider refuses the client, which is final.</exception>
+    /// <exception cref="IOException">Any other failure. The caller connects again after its backoff.</exception>
     private async Task<BearerToken> TokenAsync(CancellationToken cancellation)
     {
-        await _turn.TakeAsync(cancellation).ConfigureAwait(false);
-        try
+        Task<(BearerToken? Token, Exception? Failure)> request;
+        lock (_gate)
         {
-            DateTimeOffset now = Settings.Time.GetUtcNow();
-            long nowMs = Settings.Time.MonotonicMs;
             // The wall clock may have been set back, and the monotonic one may stop while the machine sleeps.
-            var age = TimeSpan.FromMilliseconds(Math.Max((now - _obtainedAt).TotalMilliseconds, nowMs - _obtainedMs));
-            if (_token is not { ExpiresAt: { } end } || age >= (end - _obtainedAt) * _refreshFactor || (_token == _refused && age >= MinTokenAge))
+            var age = TimeSpan.FromMilliseconds(
+                Math.Max((Settings.Time.GetUtcNow() - _obtainedAt).TotalMilliseconds, Settings.Time.MonotonicMs - _obtainedMs));
+            TimeSpan lifetime = (_token?.ExpiresAt ?? _obtainedAt) - _obtainedAt;
+            BearerToken? valid = lifetime - age > MinTimeLeft && (_token != _refused || age < MinTokenAge) ? _token : null;
+            if (valid is not null && age < lifetime * _refreshFactor)
             {
-                _token = await source(cancellation).WaitAsync(TokenTimeout, Settings.Time, cancellation).ConfigureAwait(false);
-                (_obtainedAt, _obtainedMs) = (now, nowMs);
+                return valid;
             }
 
-            return _token;
+            request = _request is { IsCompleted: false } running ? running : RequestAsync();
+            _request = request;
+            if (valid is not null)
+            {
+                return valid;
+            }
         }
-        catch (Exception e) when (e is not SaslException && !cancellation.IsCancellationRequested)
+
+        var (token, failure) = await request.WaitAsync(cancellation).ConfigureAwait(false);
+        return token ?? throw (failure is SaslException
+            ? new SaslException(failure.Message, cause: failure)
+            : new IOException($"There is no token for the OAUTHBEARER login: {failure!.Message}"));
+    }
+
+    /// <summary>Outlives the login that has started it, so it returns its failure instead of throwing.</summary>
+    private async Task<(BearerToken? Token, Exception? Failure)> RequestAsync()
+    {
+        DateTimeOffset now = Settings.Time.GetUtcNow();
+        long nowMs = Settings.Time.MonotonicMs;
+        using var timeout = new CancellationTokenSource(TokenTimeout, Settings.Time);
+        try
         {
-            // A source that has never worked is probably misconfigured. One that has worked is expected to come back.
-            string message = $"There is no token for the OAUTHBEARER login: {e.Message}";
-            return _token is null ? throw new SaslException(message, cause: e)
-                : _token.ExpiresAt > Settings.Time.GetUtcNow() ? _token
-                : throw new IOException(message);
+            BearerToken token = await source(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
+            lock (_gate)
+            {
+                _token = token;
+                _obtainedAt = now;
+                _obtainedMs = nowMs;
+            }
+
+            return (token, null);
         }
-        finally
+        catch (Exception failure)
         {
-            _turn.Pass();
+            return (null, timeout.IsCancellationRequested ? new TimeoutException($"Getting one took over {TokenTimeout.TotalSeconds} s.") : failure);
         }
     }
 }
