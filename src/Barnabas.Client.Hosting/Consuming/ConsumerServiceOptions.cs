@@ -114,6 +114,7 @@ public sealed record ConsumerServiceOptions
     /// </summary>
     /// <remarks>
     /// <para>The <c>group.id</c> must be valid as part of a topic's name, or the host does not start.</para>
+    /// <para>A service that may not create these topics uses <c>{group}.from.{topic}.dead-letter</c> and so on.</para>
     /// <para>
     /// With a <see cref="Pattern"/>, a topic gets its retry, redrive and dead-letter topics at its first failure. The
     /// pattern does not match such topics of any group.

@@ -27,8 +27,8 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
 
     private const int RecordsPerTransaction = 500, BytesPerTransaction = 512 << 10, FetchBytes = 4 << 20;
 
-    /// <summary>The id of both the group and the transactions.</summary>
-    public string Id { get; } = $"barnabas-redrive.{topic}";
+    /// <summary>The id of both the group and the transactions. It lies within every prefix that the topic does.</summary>
+    public string Id { get; } = $"{topic}.barnabas-redrive";
 
     /// <summary>A plan or a run ends early when it has this many records or bytes.</summary>
     public (long Records, long Bytes) Limit { get; init; } = (long.MaxValue, long.MaxValue);
@@ -185,12 +185,31 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     {
         try
         {
-            var found = await admin.ListConsumerGroupOffsetsAsync(Id, partitions, new() { RequireStable = isStable }, cancellation).ConfigureAwait(false);
-            return found.EnsureSuccess().Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Key, static pair => pair.Value!);
+            var offsets = await OfGroupAsync(Id).ConfigureAwait(false);
+            return offsets.Count > 0 ? offsets : await OfEarlierReleaseAsync().ConfigureAwait(false);
         }
         catch (KafkaException refused) when (refused.Code == ErrorCode.GroupAuthorizationFailed)
         {
             throw refused.Told($"A redrive needs the Read permission on the group {Id}, which remembers its progress.");
+        }
+
+        async Task<Dictionary<TopicPartition, OffsetAndMetadata>> OfEarlierReleaseAsync()
+        {
+            try
+            {
+                return await OfGroupAsync($"barnabas-redrive.{topic}").ConfigureAwait(false);
+            }
+            catch (KafkaException refused) when (refused.Code == ErrorCode.GroupAuthorizationFailed)
+            {
+                // That group lies outside the user's prefix, so this user has not run a redrive with it.
+                return [];
+            }
+        }
+
+        async Task<Dictionary<TopicPartition, OffsetAndMetadata>> OfGroupAsync(string group)
+        {
+            var found = await admin.ListConsumerGroupOffsetsAsync(group, partitions, new() { RequireStable = isStable }, cancellation).ConfigureAwait(false);
+            return found.EnsureSuccess().Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Key, static pair => pair.Value!);
         }
     }
 

@@ -147,7 +147,7 @@ public sealed class RedriveToolTests(SecureCluster secure) : IClassFixture<Secur
     public async Task Each_missing_permission_is_named_and_nothing_is_written()
     {
         await AddAsync(Letter("a"));
-        string id = $"barnabas-redrive.{DeadLetters}";
+        string id = $"{DeadLetters}.barnabas-redrive";
         (AclResourceType Type, string Name, AclOperation Operation)[] grants =
         [
             (AclResourceType.Topic, DeadLetters, AclOperation.Describe),

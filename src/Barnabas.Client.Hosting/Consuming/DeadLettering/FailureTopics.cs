@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
@@ -6,11 +7,13 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 
 /// <summary>
 /// The retry, dead-letter and redrive topics of a hosted consumer; none unless it has dead letters. Their names include the group, because other groups must
-/// not see a record again that only this one has failed to handle. Immutable.
+/// not see a record again that only this one has failed to handle. They begin with the source topic, or else with the group, so that
+/// a team can keep the failures of another team's topic within its own prefix. Thread-safe.
 /// </summary>
 internal sealed partial class FailureTopics
 {
     private const int MaxNameLength = 249;
+    private const string DeadLetter = ".dead-letter", Redrive = ".redrive";
 
     private readonly string _group;
     private readonly IReadOnlyList<TimeSpan> _delays;
@@ -22,6 +25,9 @@ internal sealed partial class FailureTopics
     /// <summary>The endings of the topics that failed records come back from, by stage. The redrive topic is stage 0.</summary>
     private readonly string[] _endings;
 
+    /// <summary>The sources whose topics begin with the group, each with the existing topics that begin with the source.</summary>
+    private readonly ConcurrentDictionary<string, string[]> _underGroup = [];
+
     /// <exception cref="ClientConfigurationException">The group and a topic do not form a valid topic name.</exception>
     public FailureTopics(ConsumerServiceOptions service, string group)
     {
@@ -29,10 +35,8 @@ internal sealed partial class FailureTopics
         _delays = [.. service.RetryTopicDelays];
         _sources = service.DeadLetters ? [.. service.Topics] : [];
         _sourcePattern = service.DeadLetters ? service.Pattern : null;
-        _endings = service.DeadLetters ? [RedriveTopicOf(""), .. Enumerable.Range(1, _delays.Count).Select(stage => RetryTopicOf("", stage))] : [];
+        _endings = service.DeadLetters ? [Redrive, .. Enumerable.Range(1, _delays.Count).Select(static stage => $".retry-{stage}")] : [];
         Pattern = _sourcePattern is null ? service.Pattern : AnyName();
-        Read = [.. _sources.SelectMany(source => _endings.Select(ending => source + ending))];
-        All = [.. Read, .. _sources.Select(DeadLetterTopicOf)];
         if ((_sourcePattern is null ? All : Of("topic")).FirstOrDefault(static name => name.Length > MaxNameLength || !name.All(IsAllowed)) is { } invalid)
         {
             throw new ClientConfigurationException(
@@ -43,9 +47,16 @@ internal sealed partial class FailureTopics
     }
 
     /// <summary>The topics that the service reads in addition to the application's. Empty for a pattern, like <see cref="All"/>.</summary>
-    public IReadOnlyCollection<string> Read { get; }
+    public IEnumerable<string> Read => _sources
+        .SelectMany(source => Of(source).Concat(_underGroup.GetValueOrDefault(source, [])))
+        .Where(IsRead);
 
-    public IReadOnlyList<string> All { get; }
+    /// <summary>What <see cref="Read"/> may come to have.</summary>
+    public IEnumerable<string> Readable => _sources.SelectMany(source => Of(source, false).Concat(Of(source, true))).Where(IsRead);
+
+    public IEnumerable<string> All => _sources.SelectMany(Of);
+
+    public IEnumerable<string> Sources => _sources;
 
     /// <summary>The pattern to subscribe with, which <see cref="IsSubscribed"/> narrows.</summary>
     public Regex? Pattern { get; }
@@ -56,20 +67,22 @@ internal sealed partial class FailureTopics
     public bool IsSubscribed(string topic) => _sourcePattern is null || IsSource(topic) || IsRead(topic);
 
     /// <summary>The topics for the failures of one of the application's topics.</summary>
-    public string[] Of(string source) => [.. _endings.Select(ending => source + ending), DeadLetterTopicOf(source)];
+    public string[] Of(string source) => Of(source, _underGroup.ContainsKey(source));
 
-    /// <summary>The application's topic that one of <see cref="All"/> belongs to.</summary>
-    public string SourceOf(string topic) => StageOf(topic)?.Original ?? topic[..^DeadLetterTopicOf("").Length];
+    public string[] Of(string source, bool isUnderGroup) => [.. _endings.Append(DeadLetter).Select(ending => StemOf(source, isUnderGroup) + ending)];
 
-    public string DeadLetterTopicOf(string original) => $"{original}.{_group}.dead-letter";
+    /// <summary>Makes a source's topics begin with the group. Records that wait in its other topics are still read.</summary>
+    public void PlaceUnderGroup(string source, IEnumerable<string> existing) => _underGroup[source] = [.. Of(source, false).Intersect(existing)];
 
-    public string RedriveTopicOf(string original) => $"{original}.{_group}.redrive";
+    public string DeadLetterTopicOf(string original) => StemOf(original) + DeadLetter;
+
+    public string RedriveTopicOf(string original) => StemOf(original) + Redrive;
 
     /// <summary>The retry topic for a record that has failed in this topic; null after the last one.</summary>
     public string? RetryTopicAfter(string topic)
     {
         var (original, stage) = StageOf(topic) ?? (topic, 0);
-        return stage < _delays.Count ? RetryTopicOf(original, stage + 1) : null;
+        return stage < _delays.Count ? StemOf(original) + _endings[stage + 1] : null;
     }
 
     /// <summary>Null outside the retry topics. A record waits no longer than its topic's delay from now, even if another member's clock is ahead.</summary>
@@ -136,7 +149,7 @@ internal sealed partial class FailureTopics
     {
         for (int stage = 0; stage < _endings.Length; stage++)
         {
-            if (topic.EndsWith(_endings[stage], StringComparison.Ordinal) && topic[..^_endings[stage].Length] is var source && IsSource(source))
+            if (topic.EndsWith(_endings[stage], StringComparison.Ordinal) && SourceOf(topic[..^_endings[stage].Length]) is { } source)
             {
                 return (source, stage);
             }
@@ -145,5 +158,19 @@ internal sealed partial class FailureTopics
         return null;
     }
 
-    private string RetryTopicOf(string original, int stage) => $"{original}.{_group}.retry-{stage}";
+    private string? SourceOf(string stem)
+    {
+        string start = StemOf("", isUnderGroup: true), end = StemOf("", isUnderGroup: false);
+        if (stem.StartsWith(start, StringComparison.Ordinal) && IsSource(stem[start.Length..]))
+        {
+            return stem[start.Length..];
+        }
+
+        return stem.EndsWith(end, StringComparison.Ordinal) && IsSource(stem[..^end.Length]) ? stem[..^end.Length] : null;
+    }
+
+    private string StemOf(string source) => StemOf(source, _underGroup.ContainsKey(source));
+
+    /// <summary>Without "from", the group <c>a</c> of the topic <c>b</c> would get the topics of the group <c>b</c> of the topic <c>a</c>.</summary>
+    private string StemOf(string source, bool isUnderGroup) => isUnderGroup ? $"{_group}.from.{source}" : $"{source}.{_group}";
 }

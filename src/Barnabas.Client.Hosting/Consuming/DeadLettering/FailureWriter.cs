@@ -52,14 +52,27 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
 
     /// <summary>Makes one attempt to create the topics. A write creates those that are still missing.</summary>
     public Task CreateTopicsAsync(IAdminClient admin, CancellationToken cancellation) =>
-        CreateAsync(new FailureTopicCreator(admin, topics, topics.All, context.Logger) { AwaitsSources = true }, cancellation);
+        CreateAsync(new FailureTopicCreator(admin, topics, topics.Sources, context.Logger) { AwaitsSources = true }, cancellation);
+
+    /// <summary>
+    /// Creates at a topic's first failure what the start has left out, which for a pattern is everything. Only then are the
+    /// names of its failure topics known, so call it before choosing one to write to.
+    /// </summary>
+    public async Task PrepareAsync(string source, CancellationToken cancellation)
+    {
+        if (!_prepared.ContainsKey(source))
+        {
+            await WithRetriesAsync(
+                admin => CreateAsync(new FailureTopicCreator(admin, topics, [source], context.Logger), cancellation),
+                cancellation).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Completes when the brokers have the record, so that the original may be committed.</summary>
     /// <exception cref="KafkaException">The topic refuses the record.</exception>
     public async Task WriteAsync(
         string topic, ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, CancellationToken leaving, CancellationToken cancellation)
     {
-        await PrepareAsync(original.Topic, leaving).ConfigureAwait(false);
         ProducerRecord<byte[]?, byte[]?> record = LetterOf(topic, original, failure, attempts);
         try
         {
@@ -75,7 +88,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
             KafkaProducer<byte[]?, byte[]?> producer = ProducerOf(codec);
             try
             {
-                await WatchAsync(producer.SendAsync(record, cancellation), producer.Cluster, topic, cancellation).ConfigureAwait(false);
+                await WatchAsync(producer.SendAsync(record, cancellation), producer.Cluster, topic, original.Topic, cancellation).ConfigureAwait(false);
             }
             catch (Exception lost) when (producer.HasFailed && lost is not OperationCanceledException)
             {
@@ -93,7 +106,6 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         int attempts,
         Func<Func<Task>, Task> inTransaction)
     {
-        await PrepareAsync(original.Topic, context.Abort).ConfigureAwait(false);
         ProducerRecord<byte[]?, byte[]?> record = LetterOf(topic, original, failure, attempts);
         using Waits.Call wait = context.Waits.Begin($"write to {topic}");
         try
@@ -106,7 +118,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         }
 
         Task SendAsync(CompressionCodec codec) =>
-            WatchAsync(producer.CopyAsync(record, codec, context.Abort), producer.Cluster, topic, context.Abort);
+            WatchAsync(producer.CopyAsync(record, codec, context.Abort), producer.Cluster, topic, original.Topic, context.Abort);
     }
 
     /// <summary>Records that are still unsent belong to cancelled deliveries, which were not committed.</summary>
@@ -178,17 +190,6 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
             context.Client));
     }
 
-    /// <summary>Creates at a topic's first failure what the start has left out, which for a pattern is everything.</summary>
-    private async Task PrepareAsync(string source, CancellationToken cancellation)
-    {
-        if (!_prepared.ContainsKey(source))
-        {
-            await WithRetriesAsync(
-                admin => CreateAsync(new FailureTopicCreator(admin, topics, topics.Of(source), context.Logger), cancellation),
-                cancellation).ConfigureAwait(false);
-        }
-    }
-
     private async Task CreateAsync(FailureTopicCreator creator, CancellationToken cancellation)
     {
         foreach (string source in await creator.CreateMissingAsync(cancellation).ConfigureAwait(false))
@@ -207,14 +208,14 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         }
     }
 
-    private async Task WatchAsync(Task sent, ClusterClient cluster, string topic, CancellationToken cancellation)
+    private async Task WatchAsync(Task sent, ClusterClient cluster, string topic, string source, CancellationToken cancellation)
     {
         for (int attempt = 1; !sent.IsCompleted; attempt++)
         {
             await sent.WaitAsync(TopicCheckInterval, context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!sent.IsCompleted && cluster.View.FindTopic(topic) is { Error: ErrorCode.UnknownTopicOrPartition })
             {
-                await RecreateTopicsAsync(topics.SourceOf(topic), attempt, cancellation).ConfigureAwait(false);
+                await RecreateTopicsAsync(source, attempt, cancellation).ConfigureAwait(false);
             }
         }
 
@@ -238,7 +239,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
             AdminClient admin = SideClients.AdminLike(context.Client);
             await using (admin.ConfigureAwait(false))
             {
-                FailureTopicCreator creator = new(admin, topics, topics.Of(source), context.Logger);
+                FailureTopicCreator creator = new(admin, topics, [source], context.Logger);
                 await creator.CreateMissingAsync(cancellation).ConfigureAwait(false);
             }
         }

@@ -51,6 +51,7 @@ internal sealed class DeadLetteringHandler<TKey, TValue>(
     {
         Record original = topics.Original(record);
         var cause = new RecordFailure(failure, IsUnreadable: failure is RecordDeserializationException);
+        await writer.PrepareAsync(original.Topic, context.Abort).ConfigureAwait(false);
         string target = topics.DeadLetterTopicOf(original.Topic);
         attempts += topics.EarlierAttempts(record);
         await writer.WriteInTransactionAsync(producer, target, original, cause, attempts, inTransaction).ConfigureAwait(false);

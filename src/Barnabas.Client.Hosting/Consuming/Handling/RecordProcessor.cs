@@ -69,6 +69,7 @@ internal sealed class RecordProcessor<TKey, TValue>(RecordAttempts<TKey, TValue>
                 : failure.Exception);
         }
 
+        await writer.PrepareAsync(original.Topic, delivery.Leaving).ConfigureAwait(false);
         string? retryTopic = isWorthRetrying ? topics.RetryTopicAfter(delivery.Record.Topic) : null;
         string target = retryTopic ?? topics.DeadLetterTopicOf(original.Topic);
         await writer.WriteAsync(target, original, failure, attempts, delivery.Leaving, delivery.Cancellation).ConfigureAwait(false);

@@ -23,7 +23,6 @@ internal sealed class PollLoop<TKey, TValue>(
     /// <summary>A refused client gets empty polls between its failures, so an empty poll shows recovery only after this time.</summary>
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(3);
 
-    private readonly string[] _topics = [.. context.Service.Topics, .. failureTopics.Read];
     private readonly HashSet<TopicPartition> _assigned = [];
     private readonly HashSet<TopicPartition> _paused = [];
     private bool _wasPaused;
@@ -41,7 +40,7 @@ internal sealed class PollLoop<TKey, TValue>(
     public async Task RunAsync(CancellationToken stopping)
     {
         var backlog = new ConsumerBacklog<TKey, TValue>(consumer, dispatcher, commits, context);
-        _health = new ServiceHealth(context, consumer.Cluster, _topics, backlog.Waiting, () => _trouble);
+        _health = new ServiceHealth(context, consumer.Cluster, [.. context.Service.Topics, .. failureTopics.Readable], backlog.Waiting, () => _trouble);
         _health.Start(stopping);
         using var threads = new ThreadReserve(context.Service.Concurrency);
         using var age = new WaitingAge(context.Group, context.Time, () => dispatcher.OldestTimestamp);
@@ -103,7 +102,7 @@ internal sealed class PollLoop<TKey, TValue>(
         }
         else
         {
-            consumer.Subscribe(_topics, this);
+            consumer.Subscribe([.. context.Service.Topics, .. failureTopics.Read], this);
         }
     }
 

@@ -79,6 +79,7 @@ internal sealed class QueueDeadLetters(QueueServiceOptions queue, FailureTopics 
     /// <summary>Completes when the brokers have the dead letter. Goes on if the job's lock is lost, because this may be its last delivery.</summary>
     public async Task WriteAsync(ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, CancellationToken stopping)
     {
+        await _writer.PrepareAsync(original.Topic, stopping).ConfigureAwait(false);
         string target = topics.DeadLetterTopicOf(original.Topic);
         await _writer.WriteAsync(target, original, failure, attempts, stopping, context.Abort).ConfigureAwait(false);
         context.Outcomes.Moved(original, failure, attempts, target, isDeadLetter: true);

@@ -58,7 +58,7 @@ internal static class QueueServiceFactory
                 Prefetch = queue.Prefetch,
             })
             {
-                SideTopics = topics.Read,
+                SideTopics = [.. topics.Readable],
             };
 
             // From now on each fetch asks its broker whether it knows pauses.
