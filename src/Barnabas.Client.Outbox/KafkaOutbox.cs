@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Barnabas.Client.Configuration;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Outbox.Relaying;
@@ -33,6 +34,8 @@ public sealed class KafkaOutbox<TKey, TValue>
     public KafkaOutbox(ISerializer? keySerializer = null, ISerializer? valueSerializer = null)
     {
         _given = new SerializerPair(Resolve<TKey>(nameof(keySerializer), keySerializer), Resolve<TValue>(nameof(valueSerializer), valueSerializer));
+        (keySerializer as IDeferringSerializer)?.ShareRegistry();
+        (valueSerializer as IDeferringSerializer)?.ShareRegistry();
     }
 
     /// <summary>
@@ -40,7 +43,9 @@ public sealed class KafkaOutbox<TKey, TValue>
     /// Nothing is written before <c>SaveChanges</c>. The record gets the header <c>outbox.id</c>, a GUID by
     /// which consumers can recognize duplicates, the current trace context, and the current time unless it has a timestamp.
     /// </summary>
-    /// <remarks>The record keeps its partition, timestamp and headers.</remarks>
+    /// <remarks>
+    /// The record keeps its partition, timestamp and headers. If a schema registry is unavailable, the relay adds the schema's id.
+    /// </remarks>
     /// <param name="context">Its model must have the outbox: see <see cref="KafkaOutboxModelBuilderExtensions.AddKafkaOutbox"/>.</param>
     /// <param name="record">The record to send.</param>
     /// <param name="cancellation">Passed to asynchronous serializers.</param>
@@ -64,12 +69,12 @@ public sealed class KafkaOutbox<TKey, TValue>
 
         headers.Set(SavePlace.IdHeader, SavePlace.NextId(context, now).ToString());
         var (keys, values) = SerializersOf(services);
-        byte[]? key = await SerializeAsync(keys, record.Key, new(record.Topic, RecordPart.Key, headers), cancellation).ConfigureAwait(false);
-        byte[]? value = await SerializeAsync(values, record.Value, new(record.Topic, RecordPart.Value, headers), cancellation).ConfigureAwait(false);
+        var (key, keyNote) = await SerializeAsync(keys, record.Key, new(record.Topic, RecordPart.Key, headers), cancellation).ConfigureAwait(false);
+        var (value, valueNote) = await SerializeAsync(values, record.Value, new(record.Topic, RecordPart.Value, headers), cancellation).ConfigureAwait(false);
         long nowMs = now.ToUnixTimeMilliseconds();
         var bytes = new ProducerRecord<byte[]?, byte[]?>(
             record.Topic, record.Partition is >= 0 ? record.Partition : null, record.Timestamp ?? nowMs, key, value, headers);
-        PendingRecords.Add(context, () => RecordTable.Add(context, bytes, nowMs));
+        PendingRecords.Add(context, () => RecordTable.Add(context, bytes, new SchemaNotes(keyNote, valueNote), nowMs));
         foreach (RelayWakeup wakeup in ContextRelays.WakeupsOf(services, context))
         {
             wakeup.SignalWhenSaved(context);
@@ -96,7 +101,7 @@ public sealed class KafkaOutbox<TKey, TValue>
             }
 
             var options = ClientDefaults.Producer(services, section: null);
-            ISerializer Bind(ISerializer given) => IRegistryUser.Bind(given, options.SchemaRegistry, options.Time)!;
+            ISerializer Bind(ISerializer given) => SchemaRegistryBindings.Connect(given, options.SchemaRegistry, options)!;
             return new SerializerPair(Bind(warning.Keys), Bind(warning.Values));
         });
     }
@@ -104,14 +109,21 @@ public sealed class KafkaOutbox<TKey, TValue>
     private static ISerializer Resolve<T>(string name, ISerializer? configured) =>
         configured is IAsyncSerializer<T> ? configured : BuiltInSerialization.Resolve<T>(name, configured);
 
-    private static async ValueTask<byte[]?> SerializeAsync<T>(ISerializer serializer, T value, SerializationContext context, CancellationToken cancellation)
+    private static async ValueTask<(byte[]? Bytes, string? Note)> SerializeAsync<T>(
+        ISerializer serializer, T value, SerializationContext context, CancellationToken cancellation)
     {
         var bytes = new ArrayBufferWriter<byte>();
+        if (serializer is IDeferringSerializer<T> deferring && value is not null)
+        {
+            string? note = await deferring.SerializeOrDeferAsync(value, bytes, context, cancellation).ConfigureAwait(false);
+            return (bytes.WrittenSpan.ToArray(), note);
+        }
+
         if (serializer is IAsyncSerializer<T> asynchronous)
         {
             if (asynchronous.IsNull(value))
             {
-                return null;
+                return default;
             }
 
             await asynchronous.SerializeAsync(value, bytes, context, cancellation).ConfigureAwait(false);
@@ -121,13 +133,13 @@ public sealed class KafkaOutbox<TKey, TValue>
             var synchronous = (ISerializer<T>)serializer;
             if (synchronous.IsNull(value))
             {
-                return null;
+                return default;
             }
 
             synchronous.Serialize(value, bytes, context);
         }
 
-        return bytes.WrittenSpan.ToArray();
+        return (bytes.WrittenSpan.ToArray(), null);
     }
 
     private sealed record SerializerPair(ISerializer Keys, ISerializer Values);

@@ -36,6 +36,10 @@ public static class SchemaSerializers
         /// allows anything.
         /// </para>
         /// <para>
+        /// An enum is written as its number, and a value's schema lists the members. Barnabas' registry then refuses a class in
+        /// which a member is gone or has another number.
+        /// </para>
+        /// <para>
         /// Values are not validated, so a null in a property that is not nullable breaks the schema;
         /// <c>RespectNullableAnnotations</c> refuses it. In an enum that is written by name, so does an unnamed value
         /// other than 0; <c>allowIntegerValues: false</c> refuses it.

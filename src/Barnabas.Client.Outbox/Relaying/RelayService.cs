@@ -115,7 +115,7 @@ internal sealed class RelayService(OutboxDatabase database, OutboxRelayOptions o
 
     private async Task<Lease> AcquireAsync(CancellationToken stopping)
     {
-        string transactionalId = _producer.TransactionalId ?? $"kafka-outbox-{Guid.CreateVersion7():N}";
+        string transactionalId = _producer.TransactionalId ?? RelayProducer.NewId();
         Lease? seen = null;
         long seenAt = 0;
         while (true)

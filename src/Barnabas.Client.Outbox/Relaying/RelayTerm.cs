@@ -4,6 +4,7 @@ using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Outbox.Tables;
 using Barnabas.Client.Producing;
 using Barnabas.Protocol.Errors;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Outbox.Relaying;
@@ -24,6 +25,7 @@ internal sealed class RelayTerm(
 {
     private readonly RelayProducer _producer = new(database, holder, producerOptions, logger);
     private readonly PartitionWatch _watch = new(producerOptions.Time);
+    private readonly RowCompletion _completion = new(database, holder, producerOptions);
     private readonly OrderedReader _reader = new();
     private readonly TimeProvider _time = producerOptions.Time;
     private readonly TimeSpan _deliveryTimeout = TimeSpan.FromMilliseconds(producerOptions.EffectiveDeliveryTimeoutMs);
@@ -57,7 +59,7 @@ internal sealed class RelayTerm(
         using var idle = CancellationTokenSource.CreateLinkedTokenSource(stopping, cancellation);
         try
         {
-            await _producer.StartAsync(idle.Token).ConfigureAwait(false);
+            await StartAsync(idle.Token).ConfigureAwait(false);
 
             // If this instance was paused after it took the lease, it has just fenced its successor, which will start over.
             if (!await database.RunAsync(context => LeaseTable.RenewAsync(context, holder, cancellation)).ConfigureAwait(false))
@@ -89,6 +91,29 @@ internal sealed class RelayTerm(
         {
             // An open transaction is aborted here if the brokers respond, and otherwise by the next relay's start.
             await _producer.Current.CloseAsync(options.RetryDelay).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>If the ACLs refuse the id that the first relay has made up, the relay takes one within the prefix of a topic that it writes to.</summary>
+    private async Task StartAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await _producer.StartAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (KafkaException refusal) when (refusal.Code == ErrorCode.TransactionalIdAuthorizationFailed && _producer.HasDefaultId)
+        {
+            List<OutboxRow> rows;
+            Task<List<OutboxRow>> Read(DbContext context) => RecordTable.ReadAsync(context, new RowFilter([]), options.MaxBatchRecords, cancellation);
+            while ((rows = await database.RunAsync(Read).ConfigureAwait(false)).Count == 0)
+            {
+                await Task.Delay(options.PollInterval, _time, cancellation).ConfigureAwait(false);
+            }
+
+            if (!await _producer.TryNameAfterAsync(rows.Select(static row => row.Topic).Distinct(), cancellation).ConfigureAwait(false))
+            {
+                throw;
+            }
         }
     }
 
@@ -132,6 +157,18 @@ internal sealed class RelayTerm(
 
     private async Task RelayAsync(List<OutboxRow> batch, CancellationToken cancellation)
     {
+        if (SchemaNotes.AreIn(batch[0]))
+        {
+            using Waits.Call completing = _waits.Begin("get the ids of its schemas");
+            if (await _completion.RunAsync(batch, cancellation).ConfigureAwait(false) is { } incomplete)
+            {
+                await SetAsideAsync(batch[0], incomplete, cancellation).ConfigureAwait(false);
+            }
+
+            return;
+        }
+
+        batch = [.. batch.TakeWhile(static row => !SchemaNotes.AreIn(row))];
         if (!await CheckTopicsAsync(batch, cancellation).ConfigureAwait(false))
         {
             return;

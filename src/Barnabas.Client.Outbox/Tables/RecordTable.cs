@@ -55,7 +55,7 @@ internal static class RecordTable
         ? context.Set<Row>(Name)
         : throw new InvalidOperationException($"The model of {context.GetType().Name} has no outbox: call modelBuilder.AddKafkaOutbox() in OnModelCreating.");
 
-    public static Row Add(DbContext context, ProducerRecord<byte[]?, byte[]?> record, long nowMs)
+    public static Row Add(DbContext context, ProducerRecord<byte[]?, byte[]?> record, SchemaNotes notes, long nowMs)
     {
         if (record.Topic is not { Length: > 0 and <= MaxTopicLength } || !record.Topic.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-'))
         {
@@ -70,7 +70,7 @@ internal static class RecordTable
             [Timestamp] = record.Timestamp,
             [Key] = record.Key,
             [Value] = record.Value,
-            [Headers] = OutboxRow.Encode(record.Headers),
+            [Headers] = notes.Before(OutboxRow.Encode(record.Headers)),
             [KeyHash] = HashOf(record),
             [AddedAt] = nowMs,
             [Code] = 0,
@@ -138,6 +138,20 @@ internal static class RecordTable
     {
         string error = message[..Math.Min(message.Length, MaxErrorLength)];
         return MarkAsync(WhileHeld(context, holder).Where(row => EF.Property<long>(row, Id) == id), (int)code, error, cancellation);
+    }
+
+    /// <summary>Stores a record whose key or value has got its schema's id.</summary>
+    public static Task<int> ReplaceAsync(
+        DbContext context, long id, ProducerRecord<byte[]?, byte[]?> record, SchemaNotes notes, string holder, CancellationToken cancellation)
+    {
+        byte[] headers = notes.Before(OutboxRow.Encode(record.Headers));
+        long hash = HashOf(record);
+        return WhileHeld(context, holder).Where(row => EF.Property<long>(row, Id) == id).ExecuteUpdateAsync(
+            set => set.SetProperty(row => EF.Property<byte[]?>(row, Key), record.Key)
+                .SetProperty(row => EF.Property<byte[]?>(row, Value), record.Value)
+                .SetProperty(row => EF.Property<byte[]>(row, Headers), headers)
+                .SetProperty(row => EF.Property<long>(row, KeyHash), hash),
+            cancellation);
     }
 
     /// <summary>Counts the sendable rows of a topic, or all rows if it is null.</summary>

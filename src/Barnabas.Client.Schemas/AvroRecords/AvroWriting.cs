@@ -52,6 +52,8 @@ internal sealed class AvroWriting<T> : IWritingFormat<T>
         return local;
     }
 
+    public LocalSchema<T> Restore(string[] saved) => new Local(Schema.Parse(saved[0]), isSpecific: false);
+
     private sealed class Local(Schema schema, bool isSpecific) : LocalSchema<T>
     {
         private readonly DatumWriter<object> _writer = isSpecific ? new ClassWriter(schema) : new GenericDatumWriter<object>(schema);
@@ -59,6 +61,8 @@ internal sealed class AvroWriting<T> : IWritingFormat<T>
         public override string? RecordName => (schema as NamedSchema)?.Fullname;
 
         public override bool HasOtherTexts => schema is RecordSchema;
+
+        public override string[] Saved => [schema.ToString()];
 
         public override void Write(T value, IBufferWriter<byte> target)
         {

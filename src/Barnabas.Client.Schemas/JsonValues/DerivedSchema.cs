@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Barnabas.Schemas.Languages.Json;
 
 namespace Barnabas.Client.Schemas.JsonValues;
 
@@ -30,6 +31,7 @@ internal sealed class DerivedSchema
         _root.Insert(1, "title", type.Type.Name);
         Exported = _root.ToJsonString();
 
+        var numbered = _types.FindAll(static node => ValueTypeOf(node.Type).IsEnum && IsInteger(node.Schema["type"]));
         foreach (var (described, schema) in _types)
         {
             WidenType(described, schema);
@@ -41,15 +43,30 @@ internal sealed class DerivedSchema
             WidenProperty(property, schema);
         }
 
+        WithoutMembers = _root.ToJsonString();
+        foreach (var (described, schema) in numbered)
+        {
+            Type value = ValueTypeOf(described);
+            schema[EnumMembers.Keyword] = EnumMembers.Print(Enum.GetNames(value)
+                .Select(name => FormattableString.Invariant($"{name}={value.GetField(name)!.GetRawConstantValue()}")));
+        }
+
         Text = _root.ToJsonString();
     }
 
     /// <summary>The schema before it was widened, which earlier releases registered.</summary>
     public string Exported { get; }
 
+    /// <summary>The schema without the members of its enums.</summary>
+    public string WithoutMembers { get; }
+
     public string Text { get; }
 
     private bool CutsCycles => _options.ReferenceHandler == ReferenceHandler.IgnoreCycles;
+
+    private static Type ValueTypeOf(JsonTypeInfo type) => Nullable.GetUnderlyingType(type.Type) ?? type.Type;
+
+    private static bool IsInteger(JsonNode? types) => types is JsonArray list ? list.Any(IsInteger) : (string?)types == "integer";
 
     private JsonNode Visit(JsonSchemaExporterContext context, JsonNode node)
     {
@@ -83,7 +100,7 @@ internal sealed class DerivedSchema
         }
 
         // An enum that is written by name may have none for its default, which is then written as 0.
-        Type value = Nullable.GetUnderlyingType(type.Type) ?? type.Type;
+        Type value = ValueTypeOf(type);
         if (value.IsEnum && !Enum.IsDefined(value, Enum.ToObject(value, 0)))
         {
             (schema["enum"] as JsonArray)?.Add((JsonNode)0);

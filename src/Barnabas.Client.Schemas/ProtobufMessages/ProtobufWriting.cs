@@ -19,18 +19,33 @@ internal sealed class ProtobufWriting<T> : IWritingFormat<T>
 
     public LocalSchema<T> SchemaOf(T value) => _schemas.GetOrAdd(value.Descriptor, static message => new(message));
 
+    public LocalSchema<T> Restore(string[] saved)
+    {
+        FileDescriptor file = FileDescriptor.BuildFromByteStrings(saved.Skip(1).Select(ByteString.FromBase64))[^1];
+        return new Local(WithNested(file.MessageTypes).First(message => message.FullName == saved[0]));
+
+        static IEnumerable<MessageDescriptor> WithNested(IList<MessageDescriptor> messages) =>
+            messages.SelectMany(static message => WithNested(message.NestedTypes).Prepend(message));
+    }
+
     private sealed class Local(MessageDescriptor message) : LocalSchema<T>
     {
         public override string RecordName => message.FullName;
 
         public override byte[] MessageIndexes => Indexes.Encode(ProtobufFiles.MessagesOf(message.File.ToProto())[ProtobufFiles.NameOf(message)]);
 
+        public override string[] Saved =>
+        [
+            message.FullName,
+            .. AllImportsOf(message.File, static file => file.Dependencies).Append(message.File).Select(static file => file.SerializedData.ToBase64()),
+        ];
+
         public override void Write(T value, IBufferWriter<byte> target) => value.WriteTo(target);
 
         public override async Task<SchemaSource> DescribeAsync(RegistryConnection registry, CancellationToken cancellation)
         {
             Dictionary<FileDescriptor, SchemaSource.Reference> references = [];
-            foreach (FileDescriptor file in AllImportsOf(message.File))
+            foreach (FileDescriptor file in AllImportsOf(message.File, ImportsOf))
             {
                 SchemaSource source = SourceOf(file);
                 if (registry.Options.AutoRegisterSchemas)
@@ -59,14 +74,14 @@ internal sealed class ProtobufWriting<T> : IWritingFormat<T>
             ParsedSchema own = SchemaLanguages.Parse(
                 SchemaType.Protobuf,
                 message.File.SerializedData.ToBase64(),
-                [.. AllImportsOf(message.File).Select(static file => new ResolvedReference(file.Name, file.SerializedData.ToBase64()))]);
+                [.. AllImportsOf(message.File, ImportsOf).Select(static file => new ResolvedReference(file.Name, file.SerializedData.ToBase64()))]);
             return latest.Parsed.CheckReading(own) is [var reason, ..]
                 ? throw new InvalidSchemaException($"It cannot read the application's {message.File.Name}: {reason.Description}")
                 : (Indexes.Encode(path), null);
         }
 
         /// <summary>Each file once, after those that it imports.</summary>
-        private static List<FileDescriptor> AllImportsOf(FileDescriptor root)
+        private static List<FileDescriptor> AllImportsOf(FileDescriptor root, Func<FileDescriptor, IEnumerable<FileDescriptor>> importsOf)
         {
             List<FileDescriptor> files = [];
             Add(root);
@@ -74,7 +89,7 @@ internal sealed class ProtobufWriting<T> : IWritingFormat<T>
 
             void Add(FileDescriptor file)
             {
-                foreach (FileDescriptor import in ImportsOf(file).Where(import => !files.Contains(import)))
+                foreach (FileDescriptor import in importsOf(file).Where(import => !files.Contains(import)))
                 {
                     Add(import);
                 }

@@ -8,4 +8,7 @@ internal interface IWritingFormat<T>
     SchemaType Type { get; }
 
     LocalSchema<T> SchemaOf(T value);
+
+    /// <summary>The schema with this <see cref="LocalSchema{T}.Saved"/>, for payloads that are written already.</summary>
+    LocalSchema<T> Restore(string[] saved);
 }

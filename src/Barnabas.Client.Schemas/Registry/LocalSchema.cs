@@ -15,6 +15,11 @@ internal abstract class LocalSchema<T>
     /// <summary>What follows the id, in the prefix or the header.</summary>
     public virtual byte[] MessageIndexes => [];
 
+    public virtual LocalSchema<T> ForKeys => this;
+
+    /// <summary>All that another process needs to find the schema's id. Outboxes store it, so its form must not change.</summary>
+    public abstract string[] Saved { get; }
+
     public abstract void Write(T value, IBufferWriter<byte> target);
 
     /// <summary>The schema to register or look up. What it refers to is registered or looked up first.</summary>
@@ -28,6 +33,9 @@ internal abstract class LocalSchema<T>
 
     /// <summary>Whether a version with another text was made from the same source as this schema.</summary>
     public virtual bool StandsFor(RemoteSchema registered) => false;
+
+    /// <summary>Whether a version gives the same payload another meaning.</summary>
+    public virtual bool Contradicts(RemoteSchema registered) => false;
 
     /// <summary>How to write values with a version of the registry instead. The conversion is null if the payloads are the same.</summary>
     /// <exception cref="Barnabas.Schemas.Languages.InvalidSchemaException">That version cannot hold the values.</exception>

@@ -16,14 +16,11 @@ internal sealed class RegistryConnection
     /// <summary>For a schema with all its references and retries. It is well below <c>max.poll.interval.ms</c>, because a poll may be waiting.</summary>
     private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(45);
 
-    private readonly TimeProvider _time;
-    private readonly string _address;
-
     /// <exception cref="ClientConfigurationException">The options name no registry, or are invalid.</exception>
     public RegistryConnection(SchemaRegistryOptions options, TimeProvider time)
     {
         Options = options;
-        _time = time;
+        Time = time;
         try
         {
             var settings = RegistrySettings.From(key => SchemaRegistryBindings.ConnectionSetting(options, key));
@@ -32,8 +29,13 @@ internal sealed class RegistryConnection
                 settings.BearerToken = cancellation => GetTokenAsync(provider, cancellation);
             }
 
+            if (options.BrokerAuthorities is { } authorities)
+            {
+                settings.Tls = RegistrySettings.AlsoTrusting(settings.Tls, [.. authorities]);
+            }
+
             HttpRegistry http = new(settings, time);
-            _address = http.Address;
+            Address = http.Address;
             Client = new(http.CallAsync);
         }
         catch (FormatException e)
@@ -46,6 +48,11 @@ internal sealed class RegistryConnection
 
     public RegistryClient Client { get; }
 
+    public TimeProvider Time { get; }
+
+    /// <summary>The URLs without their credentials.</summary>
+    public string Address { get; }
+
     public static ClientConfigurationException Missing() =>
         new("This serializer or deserializer has no schema registry. Outside a producer or a consumer, pass it SchemaRegistryOptions with a Url.");
 
@@ -56,14 +63,14 @@ internal sealed class RegistryConnection
     /// <exception cref="KafkaException">The registry refuses the schema or does not have it, or a rule demands encryption.</exception>
     public async Task<T> FetchAsync<T>(string action, Func<CancellationToken, Task<T>> fetch)
     {
-        using CancellationTokenSource timeout = new(FetchTimeout, _time);
+        using CancellationTokenSource timeout = new(FetchTimeout, Time);
         try
         {
             return await fetch(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException e)
         {
-            throw new SchemaRegistryUnavailableException($"Cannot {action}: the schema registry at {_address} took over {FetchTimeout.TotalSeconds} s.", e);
+            throw new SchemaRegistryUnavailableException($"Cannot {action}: the schema registry at {Address} took over {FetchTimeout.TotalSeconds} s.", e);
         }
         catch (RegistryException e) when (!e.IsAboutSchema)
         {
@@ -75,7 +82,7 @@ internal sealed class RegistryConnection
         }
         catch (Exception e) when (e is RegistryException or InvalidSchemaException or InvalidPayloadException)
         {
-            throw new KafkaException(ErrorCode.InvalidRecord, $"Cannot {action} in the schema registry at {_address}: {e.Message}", e);
+            throw new KafkaException(ErrorCode.InvalidRecord, $"Cannot {action} in the schema registry at {Address}: {e.Message}", e);
         }
     }
 

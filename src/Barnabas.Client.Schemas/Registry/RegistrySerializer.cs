@@ -1,4 +1,5 @@
 using System.Buffers;
+using Barnabas.Client.Configuration;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Records;
 using Barnabas.Client.Records.Serialization;
@@ -12,14 +13,18 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Client.Schemas.Registry;
 
 /// <summary>Writes a value with the id of its schema. Only the first records of each topic and schema wait for the registry. Thread-safe.</summary>
-internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUser, IWarningSerializer
+internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUser, IWarningSerializer, IDeferringSerializer<T>
 {
     private const int MaxSearchedVersions = 100;
+
+    /// <summary>An outbox waits this long for a registry that is not known to be down, so that a refused schema fails the save.</summary>
+    private static readonly TimeSpan MaxOutboxWait = TimeSpan.FromSeconds(2);
 
     private readonly IWritingFormat<T> _format;
     private readonly RegistryConnection? _registry;
     private readonly FetchCache<(string Topic, RecordPart Part, LocalSchema<T> Schema), Registration> _registrations;
     private RuleWarnings _warnings = RuleWarnings.Unlogged;
+    private volatile bool _isDown;
 
     public RegistrySerializer(IWritingFormat<T> format, SchemaRegistryOptions? options, TimeProvider? time = null)
     {
@@ -28,10 +33,12 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
         _registrations = new(key => FetchAsync(key.Topic, key.Part, key.Schema));
     }
 
+    private bool IsOfClient { get; init; }
+
     private RegistryConnection Registry => _registry ?? throw RegistryConnection.Missing();
 
     public object For(SchemaRegistryOptions registry, TimeProvider time) =>
-        _registry is null ? new RegistrySerializer<T>(_format, registry, time) { _warnings = _warnings } : this;
+        _registry is null ? new RegistrySerializer<T>(_format, registry, time) { _warnings = _warnings, IsOfClient = true } : this;
 
     /// <summary>The copy shares the known schemas, as clients do that are given the same serializer.</summary>
     public ISerializer WarningTo(ILoggerFactory logging)
@@ -47,7 +54,7 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
     public ValueTask SerializeAsync(T? value, IBufferWriter<byte> target, SerializationContext context, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(value);
-        LocalSchema<T> schema = _format.SchemaOf(value);
+        LocalSchema<T> schema = SchemaOf(value, context);
         ValueTask<Registration> fetching = _registrations.GetAsync((context.Topic, context.Part, schema));
         if (fetching.IsCompletedSuccessfully && fetching.Result is { Convert: null } known)
         {
@@ -60,6 +67,62 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
         ArrayBufferWriter<byte> payload = new();
         schema.Write(value, payload);
         return FinishAsync(fetching, payload.WrittenMemory, target, context, cancellation);
+    }
+
+    public void ShareRegistry()
+    {
+        if (_registry is not null)
+        {
+            DeferredNote.OwnRegistries[_registry.Address] = _registry.Options;
+        }
+    }
+
+    public async ValueTask<string?> SerializeOrDeferAsync(T value, IBufferWriter<byte> target, SerializationContext context, CancellationToken cancellation)
+    {
+        LocalSchema<T> schema = SchemaOf(value, context);
+        ArrayBufferWriter<byte> payload = new();
+        schema.Write(value, payload);
+        Task<Registration> fetching = _registrations.GetAsync((context.Topic, context.Part, schema)).AsTask();
+        if (!fetching.IsCompletedSuccessfully && !await IsAnsweredAsync(fetching, cancellation).ConfigureAwait(false))
+        {
+            target.Write(payload.WrittenSpan);
+            var settings = SchemaRegistryBindings.WritingOf(Registry.Options);
+            return new DeferredNote(_format.Type, schema.Saved, settings, IsOfClient ? null : Registry.Address).Print();
+        }
+
+        await FinishAsync(new ValueTask<Registration>(fetching), payload.WrittenMemory, target, context, cancellation).ConfigureAwait(false);
+        return null;
+    }
+
+    /// <summary>Adds the id to a payload that <see cref="SerializeOrDeferAsync"/> has left without one.</summary>
+    public ValueTask CompleteAsync(
+        LocalSchema<T> schema, byte[] payload, IBufferWriter<byte> target, SerializationContext context, CancellationToken cancellation) =>
+        FinishAsync(_registrations.GetAsync((context.Topic, context.Part, schema)), payload, target, context, cancellation);
+
+    private LocalSchema<T> SchemaOf(T value, SerializationContext context) =>
+        context.Part == RecordPart.Key ? _format.SchemaOf(value).ForKeys : _format.SchemaOf(value);
+
+    /// <summary>Whether the registry has accepted or refused the schema in time. The fetch goes on, and its end shows that an outage is over.</summary>
+    private async Task<bool> IsAnsweredAsync(Task fetching, CancellationToken cancellation)
+    {
+        TimeSpan wait = _isDown ? TimeSpan.Zero : MaxOutboxWait;
+        try
+        {
+            return await WatchAsync().WaitAsync(wait, Registry.Time, cancellation).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            _isDown = !fetching.IsCompleted || _isDown;
+            return false;
+        }
+
+        async Task<bool> WatchAsync()
+        {
+            await fetching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            bool isAnswered = fetching.Exception?.InnerException is not SchemaRegistryUnavailableException;
+            _isDown = !isAnswered;
+            return isAnswered;
+        }
     }
 
     private async ValueTask FinishAsync(
@@ -208,6 +271,12 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
             RemoteSchema registered = await Registry.Client.GetAsync(version, cancellation).ConfigureAwait(false);
             try
             {
+                if (version.Source.Type == _format.Type && schema.Contradicts(registered))
+                {
+                    // An older version that says less must not let the schema in.
+                    return null;
+                }
+
                 if (version.Source.Type == _format.Type && schema.StandsFor(registered))
                 {
                     DataRule[] skipped = await CheckRulesAsync(version, cancellation).ConfigureAwait(false);

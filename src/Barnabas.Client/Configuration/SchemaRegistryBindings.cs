@@ -1,6 +1,8 @@
 using System.Globalization;
 using Barnabas.Client.Configuration.Definitions;
+using Barnabas.Client.Configuration.Security;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Serialization;
 
 namespace Barnabas.Client.Configuration;
@@ -14,6 +16,8 @@ internal static class SchemaRegistryBindings
     [
         new(Prefix + "url", static options => options.Url, static (options, text) => options with { Url = text }),
         new(Prefix + "basic.auth.user.info", static options => options.BasicAuthUserInfo, static (options, text) => options with { BasicAuthUserInfo = text }),
+        new(Prefix + "basic.auth.credentials.source", static options => options.BasicAuthCredentialsSource, static (options, text) =>
+            options with { BasicAuthCredentialsSource = text }),
         new(Prefix + "bearer.auth.token", static options => options.BearerAuthToken, static (options, text) => options with { BearerAuthToken = text }),
         new(Prefix + "ssl.ca.location", static options => options.SslCaLocation, static (options, text) => options with { SslCaLocation = text }),
         new(Prefix + "ssl.keystore.location", static options => options.SslKeystoreLocation, static (options, text) =>
@@ -44,6 +48,27 @@ internal static class SchemaRegistryBindings
 
     /// <summary>The value of a key that concerns the connection; null if it is not set.</summary>
     public static string? ConnectionSetting(SchemaRegistryOptions options, string key) => Array.Find(Connection, binding => binding.Key == key)?.Get(options);
+
+    /// <summary>Gives a client's registry to a serializer or deserializer that uses one.</summary>
+    public static T? Connect<T>(T? configured, SchemaRegistryOptions registry, ClientOptions client)
+        where T : class => configured is IRegistryUser ? IRegistryUser.Bind(configured, Inherit(registry, client), client.Time) : configured;
+
+    /// <summary>Adds what the registry's client takes from the connection to the brokers: the authorities and, if asked for, the login.</summary>
+    /// <exception cref="ClientConfigurationException">The client's settings of TLS or SASL cannot be used.</exception>
+    public static SchemaRegistryOptions Inherit(SchemaRegistryOptions options, ClientOptions client)
+    {
+        if (options.BasicAuthUserInfo is null && Spelling.AreSame(options.BasicAuthCredentialsSource, "SASL_INHERIT")
+            && ClientLogin.Of(client)?.Settings.Jaas is { } login && login["username"] is { } user)
+        {
+            options = options with { BasicAuthUserInfo = $"{user}:{login["password"]}" };
+        }
+
+        return options with { BrokerAuthorities = ClientTls.AuthoritiesOf(client) };
+    }
+
+    /// <summary>The keys that say how to write, for <see cref="ReadWriting"/>.</summary>
+    public static Dictionary<string, string> WritingOf(SchemaRegistryOptions options) =>
+        Writing.ToDictionary(static binding => binding.Key, binding => binding.Get(options)!);
 
     /// <summary>Changes the options by the keys that say how to write, and ignores all others.</summary>
     /// <exception cref="ClientConfigurationException">A value is not accepted.</exception>

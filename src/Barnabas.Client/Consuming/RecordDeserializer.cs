@@ -1,3 +1,4 @@
+using Barnabas.Client.Configuration;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Records;
 using Barnabas.Client.Records.Serialization;
@@ -16,8 +17,8 @@ internal sealed class RecordDeserializer<TKey, TValue>
     /// <exception cref="ClientConfigurationException">A deserializer is missing, or is for another type.</exception>
     public RecordDeserializer(IDeserializer? keys, IDeserializer? values, SchemaRegistryOptions registry, ClientOptions client)
     {
-        _configuredKeys = IRegistryUser.Bind(IWarningDeserializer.Bind(keys, client.Logging, client.Time), registry, client.Time);
-        _configuredValues = IRegistryUser.Bind(IWarningDeserializer.Bind(values, client.Logging, client.Time), registry, client.Time);
+        _configuredKeys = SchemaRegistryBindings.Connect(IWarningDeserializer.Bind(keys, client.Logging, client.Time), registry, client);
+        _configuredValues = SchemaRegistryBindings.Connect(IWarningDeserializer.Bind(values, client.Logging, client.Time), registry, client);
         _keys = BuiltInSerialization.Resolve<TKey>("key.deserializer", _configuredKeys);
         _values = BuiltInSerialization.Resolve<TValue>("value.deserializer", _configuredValues);
     }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Barnabas.Client.Configuration;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Accumulating;
 using Barnabas.Client.Records;
@@ -30,8 +31,8 @@ internal sealed class RecordSerializer<TKey, TValue> : IDisposable
         _time = options.Time;
         ISerializer? keys = IWarningSerializer.Bind(options.KeySerializer, options.Logging);
         ISerializer? values = IWarningSerializer.Bind(options.ValueSerializer, options.Logging);
-        _asyncKeys = IRegistryUser.Bind(keys, options.SchemaRegistry, _time) as IAsyncSerializer<TKey>;
-        _asyncValues = IRegistryUser.Bind(values, options.SchemaRegistry, _time) as IAsyncSerializer<TValue>;
+        _asyncKeys = SchemaRegistryBindings.Connect(keys, options.SchemaRegistry, options) as IAsyncSerializer<TKey>;
+        _asyncValues = SchemaRegistryBindings.Connect(values, options.SchemaRegistry, options) as IAsyncSerializer<TValue>;
         _registryKeys = _asyncKeys as IRegistryUser;
         _registryValues = _asyncValues as IRegistryUser;
         _keys = _asyncKeys is null ? BuiltInSerialization.Resolve<TKey>("key.serializer", keys) : null;

@@ -26,6 +26,8 @@ internal sealed class TlsTrust(IReadOnlyList<X509Certificate2>? anchors, string 
 
     public bool IsOfSystem => anchors is null;
 
+    public IReadOnlyList<X509Certificate2>? Anchors => anchors;
+
     /// <exception cref="SettingException">The trust store cannot be used.</exception>
     public static TlsTrust Load(TlsSettings settings)
     {

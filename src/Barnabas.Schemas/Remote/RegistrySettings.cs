@@ -55,6 +55,26 @@ internal sealed class RegistrySettings
         };
     }
 
+    /// <summary>Adds the brokers' authorities to those of the system, unless the registry has authorities of its own.</summary>
+    public static SslClientAuthenticationOptions AlsoTrusting(SslClientAuthenticationOptions? tls, X509Certificate2[] authorities)
+    {
+        tls ??= new SslClientAuthenticationOptions();
+        tls.RemoteCertificateValidationCallback = tls.CertificateChainPolicy is null ? IsTrusted : null;
+        return tls;
+
+        bool IsTrusted(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+        {
+            if (errors != SslPolicyErrors.RemoteCertificateChainErrors || certificate is not X509Certificate2 server || chain is null)
+            {
+                return errors == SslPolicyErrors.None;
+            }
+
+            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+            chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
+            return chain.Build(server);
+        }
+    }
+
     private static int? Number(string key, Func<string, string?> setting, int least) => setting(key) switch
     {
         null => null,

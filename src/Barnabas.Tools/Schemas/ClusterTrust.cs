@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Barnabas.Schemas.Remote;
 
 namespace Barnabas.Tools.Schemas;
 
@@ -28,18 +29,6 @@ internal static class ClusterTrust
             throw new FormatException($"{Key} cannot be read: {e.Message}", e);
         }
 
-        return new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = IsTrusted };
-
-        bool IsTrusted(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
-        {
-            if (errors != SslPolicyErrors.RemoteCertificateChainErrors || certificate is not X509Certificate2 server || chain is null)
-            {
-                return errors == SslPolicyErrors.None;
-            }
-
-            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
-            return chain.Build(server);
-        }
+        return RegistrySettings.AlsoTrusting(null, [.. authorities]);
     }
 }

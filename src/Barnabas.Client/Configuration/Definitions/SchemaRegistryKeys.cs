@@ -15,7 +15,7 @@ internal static class SchemaRegistryKeys
         .. new[]
         {
             Text(Prefix + "url", null, "The URLs of the schema registry, separated by commas.").ActedOn(),
-            Text(Prefix + "basic.auth.credentials.source", "USER_INFO", "Where the registry's credentials come from."),
+            Text(Prefix + "basic.auth.credentials.source", "USER_INFO", "SASL_INHERIT logs in to the registry as to the brokers.").ActedOn(),
             Secret(Prefix + "basic.auth.user.info", "The user and password for the registry, as user:password.").ActedOn(),
             Secret(Prefix + "bearer.auth.token", "A bearer token for the registry.").ActedOn(),
             Text(Prefix + "ssl.ca.location", null, "A PEM file with the certificates to trust for the registry.").ActedOn(),

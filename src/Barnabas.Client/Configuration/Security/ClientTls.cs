@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Barnabas.Client.Clusters;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Security;
@@ -30,6 +31,20 @@ internal sealed class ClientTls(TlsOptions options)
         tls.Current(static message => new ClientConfigurationException(message));
         // On a reload, a file may be half written; the next attempt reads it again.
         return new TlsDialer(dialer, () => tls.Current(static message => new IOException(message)), options.Time);
+    }
+
+    /// <summary>Null if the client has no TLS, or trusts what the system does.</summary>
+    /// <exception cref="ClientConfigurationException">The trust store cannot be used.</exception>
+    public static IReadOnlyList<X509Certificate2>? AuthoritiesOf(ClientOptions options)
+    {
+        try
+        {
+            return options.SecurityProtocol.HasTls ? options.Tls.TrustedCertificates ?? TlsTrust.Load(TlsBindings.SettingsOf(options.Tls)).Anchors : null;
+        }
+        catch (SettingException e)
+        {
+            throw new ClientConfigurationException(e.Message);
+        }
     }
 
     private TlsClient Current(Func<string, Exception> failure)

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Barnabas.Network.Security;
 
@@ -16,6 +17,12 @@ public sealed record SchemaRegistryOptions
     /// <summary><c>schema.registry.basic.auth.user.info</c>: <c>user:password</c>.</summary>
     public string? BasicAuthUserInfo { get; init; }
 
+    /// <summary>
+    /// <c>schema.registry.basic.auth.credentials.source</c>: <c>SASL_INHERIT</c> logs in with the user and password that the
+    /// client has for the brokers, unless <see cref="BasicAuthUserInfo"/> is set.
+    /// </summary>
+    public string BasicAuthCredentialsSource { get; init; } = "USER_INFO";
+
     /// <summary><c>schema.registry.bearer.auth.token</c>: a token that does not change.</summary>
     public string? BearerAuthToken { get; init; }
 
@@ -23,7 +30,9 @@ public sealed record SchemaRegistryOptions
     /// <remarks>Use it for tokens that expire.</remarks>
     public Func<CancellationToken, ValueTask<string>>? BearerTokenProvider { get; init; }
 
-    /// <summary><c>schema.registry.ssl.ca.location</c>: a PEM file with the certificates to trust; null for those of the system.</summary>
+    /// <summary>
+    /// <c>schema.registry.ssl.ca.location</c>: a PEM file with the certificates to trust; null for those of the system and of the client's <c>Tls</c>.
+    /// </summary>
     public string? SslCaLocation { get; init; }
 
     /// <summary><c>schema.registry.ssl.keystore.location</c>: a PKCS #12 file with the client's certificate and key.</summary>
@@ -69,6 +78,9 @@ public sealed record SchemaRegistryOptions
     /// </summary>
     /// <remarks>The header is <c>__key_schema_id</c> or <c>__value_schema_id</c>.</remarks>
     public bool SchemaIdInHeader { get; init; }
+
+    /// <summary>What the client trusts for the brokers; null if it trusts only the system.</summary>
+    internal IReadOnlyList<X509Certificate2>? BrokerAuthorities { get; init; }
 
     /// <summary>Null if the strategy needs the name of a record, and there is none.</summary>
     internal string? SubjectOf(string topic, RecordPart part, string? recordName) =>

@@ -72,6 +72,7 @@ internal sealed class KeywordReader(JsonSchemaParser parser, SchemaLocation sche
     private void ReadNumbers(SchemaNode node)
     {
         node.Bounds = [.. Bounds("minimum", "exclusiveMinimum", isUpper: false), .. Bounds("maximum", "exclusiveMaximum", isUpper: true)];
+        node.Members = EnumMembers.Parse(Get(EnumMembers.Keyword)?.Value is { ValueKind: JsonValueKind.String } text ? text.GetString() : null);
         node.MultipleOf = Number("multipleOf");
         if (node.MultipleOf is { Sign: <= 0 } or { Digits.Length: > MaxDivisorDigits })
         {

@@ -16,6 +16,7 @@ internal static class ScalarRules
         if (writer.MayBe(JsonTypes.Number))
         {
             CompareNumbers(reader, writer, reasons, budget);
+            EnumMembers.Compare(reader, writer, reasons, budget);
         }
 
         if (writer.MayBe(JsonTypes.String))

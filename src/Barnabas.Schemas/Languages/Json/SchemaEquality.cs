@@ -125,6 +125,7 @@ internal sealed class SchemaEquality
         Add(Sorted(schema.Values?.Keys ?? []));
         Add(schema.Bounds.Select(static bound => bound.Keyword + bound.Value));
         Add(schema.Pattern is { } pattern ? [pattern.Text] : []);
+        Add(Sorted(schema.Members ?? []));
         Add(Sorted(schema.Required));
         Add(Sorted(schema.Properties.Keys));
         Add(Sorted(schema.DependentSchemas.Keys));

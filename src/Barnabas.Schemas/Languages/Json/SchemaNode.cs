@@ -44,6 +44,9 @@ internal sealed class SchemaNode
 
     public JsonNumber? MultipleOf { get; set; }
 
+    /// <summary>See <see cref="EnumMembers"/>.</summary>
+    public HashSet<string>? Members { get; set; }
+
     public CountRange Length { get; set; } = CountRange.Any;
 
     public SchemaPattern? Pattern { get; set; }
