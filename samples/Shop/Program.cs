@@ -2,7 +2,8 @@ using Barnabas.Testing;
 using Shop;
 
 // The demo brings its own broker and databases unless arguments name others, and discards their data when it stops.
-bool hasBrokers = new ConfigurationBuilder().AddCommandLine(args).Build().GetConnectionString("kafka") is not null;
+IConfiguration given = new ConfigurationBuilder().AddCommandLine(args).Build();
+bool hasBrokers = (given.GetConnectionString("kafka") ?? given["ClientFile"]) is not null;
 await using KafkaCluster? kafka = hasBrokers ? null : await KafkaCluster.StartAsync();
 DirectoryInfo data = Directory.CreateTempSubdirectory("shop-");
 string[] settings =
@@ -15,7 +16,11 @@ string[] settings =
 try
 {
     await using WebApplication shop = await ShopApplication.CreateAsync([.. settings, .. args]);
-    Console.WriteLine($"The broker is at {shop.Configuration.GetConnectionString("kafka")}");
+    if (given["ClientFile"] is null)
+    {
+        Console.WriteLine($"The broker is at {shop.Configuration.GetConnectionString("kafka")}");
+    }
+
     await shop.RunAsync();
 }
 finally

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Outbox;
 using Barnabas.Client.Serialization;
+using Barnabas.Protocol.Configuration;
 using Shop.Mail;
 using Shop.Orders;
 using Shop.Payments;
@@ -14,8 +15,16 @@ public static class ShopApplication
     public static async Task<WebApplication> CreateAsync(string[] args)
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+        if (builder.Configuration["ClientFile"] is { } file)
+        {
+            var properties = JavaProperties.Parse(await File.ReadAllBytesAsync(file));
+            builder.Services.AddKafkaDefaults(new ConfigurationBuilder().AddInMemoryCollection(properties!).Build());
+        }
+
+        var team = Team.Of(builder);
+        builder.Services.AddSingleton(team);
         builder.Services.AddKafkaDefaults(builder.Configuration.GetSection("Kafka"));
-        builder.Services.AddKafkaTopics(new NewTopic(Topics.Orders, 3), new NewTopic(Topics.Payments, 3));
+        builder.Services.AddKafkaTopics(new NewTopic(team.Name(Topics.Orders), 3), new NewTopic(team.Name(Topics.Payments), 3));
 
         builder.Services.AddSingleton(new KafkaOutbox<string, ShopEvent>(valueSerializer: Serializers.Json<ShopEvent>(JsonSerializerOptions.Web)));
         builder.Services.AddHealthChecks().AddKafkaConsumers();

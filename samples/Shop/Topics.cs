@@ -3,6 +3,14 @@ using Barnabas.Client.Records;
 
 namespace Shop;
 
+/// <summary>On a shared cluster, the names of a team's topics and groups begin with its prefix.</summary>
+public sealed record Team(string Prefix)
+{
+    public static Team Of(IHostApplicationBuilder builder) => new(builder.Configuration["Prefix"] ?? "");
+
+    public string Name(string name) => Prefix + name;
+}
+
 public static class Topics
 {
     public const string Orders = "orders", Payments = "payments";

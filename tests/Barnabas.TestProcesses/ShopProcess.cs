@@ -8,12 +8,12 @@ public static class ShopProcess
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(3);
 
     /// <summary>Places the orders that the sample's page describes, and checks the mails.</summary>
-    public static async Task CheckAsync(string assembly)
+    public static async Task CheckAsync(string assembly, params string[] arguments)
     {
         string url = $"http://127.0.0.1:{Ports.Next()}";
         using var temporary = new TemporaryDirectory();
         var environment = new Dictionary<string, string> { ["TMPDIR"] = temporary.Path };
-        using var shop = Process.Start(Tool.Describe("dotnet", [assembly, "--urls", url], environment))!;
+        using var shop = Process.Start(Tool.Describe("dotnet", [assembly, "--urls", url, .. arguments], environment))!;
         Task<string[]> output = Task.WhenAll(shop.StandardOutput.ReadToEndAsync(), shop.StandardError.ReadToEndAsync());
         try
         {

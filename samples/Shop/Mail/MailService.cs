@@ -8,19 +8,20 @@ public static class MailService
 {
     public static void AddMail(this IHostApplicationBuilder builder)
     {
+        var team = Team.Of(builder);
         builder.Services.AddSingleton<MailServer>();
 
         // The order of mails does not matter, so a failed one waits in a retry topic and holds up no others. Waiting will not fix a bad address.
         builder.Services.AddKafkaConsumerService<string, ShopEvent>(
                 new()
                 {
-                    Topics = [Topics.Payments],
+                    Topics = [team.Name(Topics.Payments)],
                     Concurrency = 16,
                     RetryTopicDelays = [TimeSpan.FromSeconds(2), TimeSpan.FromMinutes(5)],
                     RetryIf = failure => failure is IOException,
                     DeadLetters = true,
                 },
-                options => options.InGroup("mail"))
+                options => options.InGroup(team.Name("mail")))
             .TypesByHeader(Topics.TypeHeader)
             .Handle<PaymentReceived, ReceiptHandler>()
             .Handle<PaymentDeclined, DeclineHandler>();

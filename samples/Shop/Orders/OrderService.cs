@@ -8,10 +8,11 @@ public static class OrderService
 {
     public static void AddOrders(this IHostApplicationBuilder builder)
     {
+        var team = Team.Of(builder);
         builder.AddDatabase<OrdersDb>("orders");
         builder.Services.AddKafkaConsumerService<string, ShopEvent>(
-                new() { Topics = [Topics.Payments], Retries = 5, DeadLetters = true },
-                options => options.InGroup("orders"))
+                new() { Topics = [team.Name(Topics.Payments)], Retries = 5, DeadLetters = true },
+                options => options.InGroup(team.Name("orders")))
             .TypesByHeader(Topics.TypeHeader)
             .UseInbox(typeof(OrdersDb))
             .Handle<PaymentReceived>((record, services, cancellation) => BookAsync(services, record.Value, OrderStatus.Paid, record.Value.Amount, cancellation))
@@ -24,7 +25,7 @@ public static class OrderService
         app.MapGet("/orders", (OrdersDb db) => db.Orders.AsNoTracking().OrderBy(order => order.Id).ToListAsync());
     }
 
-    private static async Task<IResult> PlaceAsync(NewOrder request, OrdersDb db, KafkaOutbox<string, ShopEvent> outbox)
+    private static async Task<IResult> PlaceAsync(NewOrder request, OrdersDb db, KafkaOutbox<string, ShopEvent> outbox, Team team)
     {
         if (request is not { Customer.Length: > 0, Item.Length: > 0, Amount: > 0 })
         {
@@ -34,7 +35,7 @@ public static class OrderService
         // The order and its event are saved in one transaction. This works even while Kafka is down.
         var order = new Order(Guid.CreateVersion7(), request.Customer, request.Item, request.Amount, OrderStatus.Placed);
         db.Orders.Add(order);
-        await outbox.AddAsync(db, new OrderPlaced(order.Id, order.Item, order.Amount).To(Topics.Orders, order.Customer));
+        await outbox.AddAsync(db, new OrderPlaced(order.Id, order.Item, order.Amount).To(team.Name(Topics.Orders), order.Customer));
         await db.SaveChangesAsync();
         return Results.Accepted("/orders", order);
     }

@@ -4,7 +4,8 @@ using Barnabas.Client.Outbox;
 
 namespace Shop.Payments;
 
-public sealed class ChargeHandler(PaymentsDb db, PaymentGateway gateway, KafkaOutbox<string, ShopEvent> outbox) : ISingleRecordHandler<string, OrderPlaced>
+public sealed class ChargeHandler(PaymentsDb db, PaymentGateway gateway, KafkaOutbox<string, ShopEvent> outbox, Team team)
+    : ISingleRecordHandler<string, OrderPlaced>
 {
     public async Task HandleAsync(ConsumerRecord<string, OrderPlaced> record, CancellationToken cancellation)
     {
@@ -15,6 +16,6 @@ public sealed class ChargeHandler(PaymentsDb db, PaymentGateway gateway, KafkaOu
 
         // The inbox saves both, and does so once for each record.
         db.Payments.Add(new Payment(Guid.CreateVersion7(), order.OrderId, order.Amount, isApproved));
-        await outbox.AddAsync(db, outcome.To(Topics.Payments, record.Key), cancellation);
+        await outbox.AddAsync(db, outcome.To(team.Name(Topics.Payments), record.Key), cancellation);
     }
 }

@@ -7,6 +7,7 @@ public static class PaymentService
 {
     public static void AddPayments(this IHostApplicationBuilder builder)
     {
+        var team = Team.Of(builder);
         builder.Services.AddSingleton<PaymentGateway>();
         builder.AddDatabase<PaymentsDb>("payments");
 
@@ -14,14 +15,14 @@ public static class PaymentService
         builder.Services.AddKafkaConsumerService<string, ShopEvent>(
                 new()
                 {
-                    Topics = [Topics.Orders],
+                    Topics = [team.Name(Topics.Orders)],
                     Concurrency = 16,
                     Ordering = RecordOrdering.ByKey,
                     Retries = 5,
                     RetryPause = TimeSpan.FromMilliseconds(200),
                     DeadLetters = true,
                 },
-                options => options.InGroup("payments"))
+                options => options.InGroup(team.Name("payments")))
             .TypesByHeader(Topics.TypeHeader)
             .UseInbox(typeof(PaymentsDb))
             .Handle<OrderPlaced, ChargeHandler>();

@@ -1,0 +1,42 @@
+using System.Text.RegularExpressions;
+using Barnabas.Client.Producing;
+using Barnabas.Client.Serialization;
+using Barnabas.Protocol.Configuration;
+
+namespace Barnabas.Tools.EndToEnd.Tests.SecureClusters;
+
+/// <summary>The steps of docs/security/teams.md, with real nodes.</summary>
+public sealed class TeamTests
+{
+    [Fact]
+    public async Task The_shop_runs_within_one_protected_prefix()
+    {
+        await using var site = new RepairSite();
+        await site.CreateAsync();
+        string page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "security", "teams.md"));
+        var commands = Regex.Matches(page, @"^    barnabas (\w+) (.*) --profile admin\r?$", RegexOptions.Multiline);
+        Assert.Equal(5, commands.Count);
+        foreach (Match command in commands)
+        {
+            await RepairSite.RunAsync(command.Groups[1].Value, $"{command.Groups[2].Value.Replace("'", "")} {site.Admin}");
+        }
+
+        string file = Path.Combine(site.Root, "shop.properties");
+        string profile = await File.ReadAllTextAsync(Path.Combine(site.Root, "admin.properties"));
+        await File.WriteAllTextAsync(file, Regex.Replace(profile, "username=.*;", "username=\"shop\" password=\"shop-secret\";"));
+
+        const string Project = "Barnabas.Samples.Shop";
+        var own = new DirectoryInfo(AppContext.BaseDirectory);
+        string shop = Path.Combine(own.Parent!.Parent!.FullName, Project, own.Name, $"{Project}.dll");
+        await ShopProcess.CheckAsync(shop, $"--ClientFile={file}", "--Prefix=shop.");
+
+        await site.UntilShownAsync("redrive", "--topic shop.payments.shop.mail.dead-letter --dry-run", "would put 1 record");
+        string team = site.Admin.Replace("admin.properties", "shop.properties");
+        Assert.Contains("Put 1 record", await RepairSite.RunAsync("redrive", $"{team} --topic shop.payments.shop.mail.dead-letter --execute"));
+
+        var options = ProducerOptions.FromProperties(JavaProperties.Parse(await File.ReadAllBytesAsync(file)));
+        await using var producer = new KafkaProducer<string, string?>(options with { ValueSerializer = Serializers.Avro<string>() });
+        await producer.SendAsync(new("shop.orders", "ann", "a pen"));
+        Assert.Contains("shop.orders-value", await RepairSite.RunAsync("schemas", $"list {team}"));
+    }
+}
