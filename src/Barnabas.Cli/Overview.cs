@@ -23,6 +23,9 @@ internal static class Overview
 
         Running a cluster
           cluster              check its health, set one up, or run one here
+          apply                set up teams, users and topics from YAML files
+          export               print the cluster as such a file
+          usage                show who loads the cluster, and who is throttled
           balance              spread replicas and leaders over brokers and disks
           drain                move all replicas off a broker or a disk
           can-stop             check whether a node can stop without harm

@@ -3,6 +3,7 @@ using Barnabas.Tools.Balancing;
 using Barnabas.Tools.Clusters;
 using Barnabas.Tools.Configs;
 using Barnabas.Tools.Consuming;
+using Barnabas.Tools.Declaring;
 using Barnabas.Tools.Dumping;
 using Barnabas.Tools.Explaining;
 using Barnabas.Tools.Features;
@@ -80,6 +81,9 @@ internal static class ToolCatalog
         "consume",
         "profile",
         "rules",
+        "apply",
+        "export",
+        "usage",
     ];
 
     /// <summary>The tool with this name, or null if there is none.</summary>
@@ -129,6 +133,9 @@ internal static class ToolCatalog
         "consume" => new ConsumeTool(),
         "profile" => new ProfileTool(),
         "rules" => new RulesTool(),
+        "apply" => new ApplyTool(),
+        "export" => new ExportTool(),
+        "usage" => new UsageTool(),
         _ => null,
     };
 }

@@ -64,7 +64,7 @@ public sealed class AssemblyReferenceTests
         ],
         ["Operations"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Testing"] = ["Microsoft.Extensions.Logging.Abstractions"],
-        ["Tools"] = ["Microsoft.Extensions.Logging.Abstractions", "Sep", "Spectre.Console", "Spectre.Console.Ansi", "System.CommandLine", "System.IO.Hashing"],
+        ["Tools"] = ["Microsoft.Extensions.Logging.Abstractions", "Sep", "Spectre.Console", "Spectre.Console.Ansi", "System.CommandLine", "System.IO.Hashing", "YamlDotNet"],
         ["Cli"] =
         [
             "Microsoft.Extensions.Logging", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Logging.Console", "Microsoft.Extensions.Options",

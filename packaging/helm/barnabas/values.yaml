@@ -50,6 +50,7 @@ metrics:
   interval: 30s
   tokenSecret: ""         # has the key "token"; needed with tls or auth
 
+teams: {}                 # checkout: { users: [checkout], reads: [catalog.products], quota: { producer_byte_rate: 10MB } }
 topics: []                # { name: orders, partitions: 12, replicas: 3, config: { retention.ms: 86400000 } }
 topicRules: {}            # production: "prefix=prod. replicas=3.. retention.ms=1d.. protected=true"
 acls: []                  # { user: alice, topic: orders, operations: [Read, Write], prefixed: false, deny: false }

@@ -9,7 +9,10 @@ namespace Barnabas.Cli.Completion;
 internal sealed class CompletionTool : Tool
 {
     private static readonly string[] WithoutScript =
-        ["produce", "consume", "profile", "top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "undo", "revert", "rules", "completion"];
+    [
+        "produce", "consume", "profile", "top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "undo", "revert", "rules",
+        "apply", "export", "usage", "completion",
+    ];
 
     internal override string Name => "completion";
 

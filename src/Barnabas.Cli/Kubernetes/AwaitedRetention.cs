@@ -129,7 +129,7 @@ internal sealed partial class AwaitedRetention(Release started, Func<string> rea
         [
             .. from topic in release.Topics
                where image.Topics.Find(topic.Name) is not null
-               let declared = Release.AsText(topic.Config ?? [])
+               let declared = topic.Settings()
                from key in declared.Keys.Concat(earlierKeys[topic.Name]).Where(RolloutRetention.DecidesDeletion)
                where image.Configurations.OfTopic(topic.Name).GetValueOrDefault(key) != declared.GetValueOrDefault(key)
                select topic.Name,

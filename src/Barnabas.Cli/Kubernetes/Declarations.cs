@@ -1,14 +1,12 @@
-using System.Collections.Immutable;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
-using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Access;
+using Barnabas.Operations.Declaring;
 using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Errors;
-using Barnabas.Tools.Policies;
 using Barnabas.Tools.Running;
 using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
 
@@ -16,7 +14,8 @@ namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>
 /// One attempt to give a cluster the topics, settings, quotas, ACLs and users of a release. It deletes no topic or user.
-/// A declaration that fails holds up no other. Used once.
+/// A declaration that fails holds up no other. The plan and its steps are those of <c>barnabas apply</c>; this class adds what
+/// rollouts and rollbacks need. Used once.
 /// </summary>
 /// <param name="admin">A super user's client.</param>
 /// <param name="image">The cluster before the attempt.</param>
@@ -27,6 +26,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     private static readonly AclMistakes OddRules = new("set prefixed: true");
 
     private readonly List<string> _refusedTopics = [];
+    private readonly HashSet<Subject> _failed = [];
 
     private IReadOnlyDictionary<string, string> _stored = ClusterSettingsOf(image);
 
@@ -59,11 +59,17 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     public async Task ApplyAsync(string hash, Dictionary<string, string>? topicDefaults, Dictionary<string, string> passwords)
     {
         AppliedDeclarations before = AppliedDeclarations.Read(_stored);
-        SettingsPlan plan = PlanSettings(before.Settings, topicDefaults);
-        SettingsPlan quotas = QuotaPlan.Of(image, before.Quotas, release.Quotas);
         string? uselessDenial = FindUselessDenial(release);
-        AclBinding[] declared = uselessDenial is null ? [.. release.Acls.SelectMany(static acl => acl.ToBindings()).Distinct()] : before.Acls;
-        AclBinding[] missing = uselessDenial is null ? await FindMissingAsync(declared).ConfigureAwait(false) : [];
+        Declaration declaration = release.ToDeclaration();
+        ClusterState state = ClusterState.Of(image) with
+        {
+            Acls = declaration.Acls.Count == 0 ? [] : await ClusterState.ReadAclsAsync(admin, cancellation).ConfigureAwait(false),
+        };
+        OwnedSetting[] settings = AddClusterSettings(state, declaration, before.Settings, topicDefaults);
+        var changes = new ClusterPlan(state, declaration, new Ownership(settings, before.Quotas, before.Acls, []), static (_, _) => false);
+        var (plan, quotas) = (changes.Settings, changes.Quotas);
+        AclBinding[] declared = uselessDenial is null ? [.. declaration.Acls] : before.Acls;
+        AclBinding[] missing = uselessDenial is null ? changes.NewAcls : [];
 
         // Without a record, the hook of 0.4.0 may have added the declared rules.
         AclBinding[] added = AppliedDeclarations.IsIn(_stored) ? missing : declared;
@@ -83,18 +89,16 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
             await RecordAsync(owned).ConfigureAwait(false);
         }
 
-        plan.Abandoned.ForEach(one => Tell($"{one.Subject} is no longer declared, and keeps {one.Key}={one.Value}."));
-        foreach (OwnedSetting one in plan.Withdrawn.Concat(quotas.Withdrawn))
-        {
-            Tell($"{one.Key} of {SubjectOf(one.Subject)} returns to {one.Before ?? "its default"}.");
-        }
+        TellOddities(state, declaration, changes);
 
         // Settings come first, because they may be what makes room on the disks.
-        HashSet<string> unchanged = await ChangeSettingsAsync(plan).ConfigureAwait(false);
-        await CreateAndGrowTopicsAsync().ConfigureAwait(false);
-        HashSet<string> unchangedQuotas = await ChangeQuotasAsync(quotas).ConfigureAwait(false);
+        var steps = new PlanSteps(admin, changes, Note, cancellation);
+        HashSet<string> unchanged = await ChangeSettingsAsync(steps, plan).ConfigureAwait(false);
+        await new PlanSteps(admin, changes, NoteCreation, cancellation).CreateTopicsAsync().ConfigureAwait(false);
+        await steps.GrowTopicsAsync().ConfigureAwait(false);
+        await steps.ChangeQuotasAsync().ConfigureAwait(false);
         bool hasAcls = uselessDenial is null
-            && await TryAsync("The ACLs", () => ChangeAclsAsync(missing, [.. before.Acls.Except(declared)])).ConfigureAwait(false);
+            && await steps.AddAclsAsync().ConfigureAwait(false) && await steps.WithdrawAclsAsync().ConfigureAwait(false);
         if (hasAcls)
         {
             // After the ACLs, so that a new user never has what a new rule denies.
@@ -114,7 +118,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
                 IsRollingOut = topicDefaults is not null,
                 DefaultPolicy = isMixed ? owned.DefaultPolicy : RolloutRetention.DefaultPolicyOf(release),
                 Settings = [.. plan.Declared, .. plan.Withdrawn.Where(setting => unchanged.Contains(setting.Subject))],
-                Quotas = [.. quotas.Declared, .. quotas.Withdrawn.Where(quota => unchangedQuotas.Contains(quota.Subject))],
+                Quotas = [.. quotas.Declared, .. quotas.Withdrawn.Where(quota => _failed.Contains(Subject.Quota(quota.Subject)))],
                 Acls = hasAcls ? [.. owned.Acls.Intersect(declared)] : owned.Acls,
                 Mistakes = [.. Mistakes],
                 RefusedTopics = [.. _refusedTopics.Distinct()],
@@ -126,18 +130,16 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     public async Task ChangeUsersAsync(Dictionary<string, string> passwords)
     {
         Mistakes.AddRange(from user in passwords where user.Value is "" select $"The user {user.Key}: Its password in auth.secret is empty.");
-        ScramAlteration[] users =
-        [
-            .. from user in passwords where user.Value is not "" select ScramAlteration.Upsert(user.Key, ScramMechanism.Sha512, user.Value),
-        ];
-        if (users.Length == 0 || FindUselessDenial(release) is not null)
+        var users = new Declaration();
+        foreach (var (user, password) in passwords.Where(static user => user.Value is not ""))
         {
-            return;
+            users.Users[user] = new DeclaredUser(password);
         }
 
-        foreach (var (user, failure) in (await admin.AlterUserScramCredentialsAsync(users, null, cancellation).ConfigureAwait(false)).Failures)
+        if (FindUselessDenial(release) is null)
         {
-            Note($"The user {user}", failure);
+            var plan = new ClusterPlan(new ClusterState(), users, new Ownership([], [], [], []), static (_, _) => false);
+            await new PlanSteps(admin, plan, Note, cancellation).SetPasswordsAsync().ConfigureAwait(false);
         }
     }
 
@@ -152,18 +154,41 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
 
     private static string SubjectOf(string topic) => topic == SettingsPlan.Cluster ? "the cluster" : topic;
 
-    private static AclFilter FilterOf(AclBinding acl) => new()
+    private void TellOddities(ClusterState state, Declaration declaration, ClusterPlan plan)
     {
-        ResourceType = acl.ResourceType,
-        ResourceName = acl.ResourceName,
-        PatternType = acl.PatternType,
-        Principal = acl.Principal,
-        Host = acl.Host,
-        Operation = acl.Operation,
-        Permission = acl.Permission,
-    };
+        plan.Settings.Abandoned.ForEach(one => Tell($"{one.Subject} is no longer declared, and keeps {one.Key}={one.Value}."));
+        foreach (OwnedSetting one in plan.Settings.Withdrawn.Concat(plan.Quotas.Withdrawn))
+        {
+            Tell($"{one.Key} of {SubjectOf(one.Subject)} returns to {one.Before ?? "its default"}.");
+        }
 
-    private SettingsPlan PlanSettings(OwnedSetting[] owned, Dictionary<string, string>? topicDefaults)
+        foreach (var (name, topic) in declaration.Topics)
+        {
+            if (state.Topics.GetValueOrDefault(name) is { } present
+                && (topic.Partitions < present.Partitions || topic.ReplicationFactor < present.Replicas))
+            {
+                // No mistake, or a rollback to earlier values would fail.
+                Tell($"{name} has more partitions or replicas than the values say, and keeps them.");
+            }
+        }
+
+        foreach (string entity in plan.Quotas.Changes.Keys.Intersect(declaration.Quotas.Keys))
+        {
+            if (AccessChanges.MistakeIn(QuotaPlan.EntityOf(entity), QuotaPlan.Default) is { } mistake)
+            {
+                Tell($"Check the quota of {entity}. {mistake}");
+            }
+        }
+
+        // An allow rule that matches nothing grants nothing, and its odd name may be meant.
+        OddRules.Report(
+            plan.NewAcls, matchesRanges: false, (acl, mistake) => Tell($"Check the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake}"));
+    }
+
+    /// <summary>Adds the settings that the cluster needs for the release and during its rollout.</summary>
+    /// <returns>The owned settings, with the values that they would return to.</returns>
+    private OwnedSetting[] AddClusterSettings(
+        ClusterState state, Declaration declaration, OwnedSetting[] owned, Dictionary<string, string>? topicDefaults)
     {
         // A cluster-wide setting that was made by hand has always overridden the nodes' own.
         Dictionary<string, string> cluster = (topicDefaults ?? [])
@@ -182,143 +207,51 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
             cluster[ReplicaRules.MinIsr] = minimum;
         }
 
-        foreach (var (name, terms) in release.TopicRules)
-        {
-            cluster[TopicRule.KeyPrefix + name] = RuleText.Merge("", terms);
-        }
-
-        var declared = release.Topics.ToDictionary(static topic => topic.Name, static topic => Release.AsText(topic.Config ?? []));
-        declared[SettingsPlan.Cluster] = cluster;
+        var declared = declaration.Settings;
+        declared[SettingsPlan.Cluster] = cluster.Concat(declared[SettingsPlan.Cluster]).ToDictionary();
         OwnedSetting[] current = Array.ConvertAll(
             owned, one => one is { Subject: SettingsPlan.Cluster, Key: ReplicaRules.MinIsr } ? one with { Before = minimum } : one);
-        var final = new SettingsPlan(SettingsOf, current, declared);
-        if (topicDefaults is null)
+        if (topicDefaults is not null)
         {
-            return final;
-        }
-
-        foreach (var (subject, key, value) in RolloutRetention.StandIns(final, Release.AsText(release.Config)))
-        {
-            declared[subject][key] = value;
-            Tell($"{key} of {SubjectOf(subject)} is {value} until every pod has restarted.");
-        }
-
-        return new SettingsPlan(SettingsOf, current, declared);
-    }
-
-    private IReadOnlyDictionary<string, string>? SettingsOf(string topic)
-    {
-        if (topic == SettingsPlan.Cluster)
-        {
-            return ClusterSettingsOf(image);
-        }
-
-        return image.Topics.Find(topic) is null ? null : image.Configurations.OfTopic(topic);
-    }
-
-    /// <returns>The entities whose changes have failed.</returns>
-    private async Task<HashSet<string>> ChangeQuotasAsync(SettingsPlan plan)
-    {
-        HashSet<string> unchanged = [];
-        var access = new AccessChanges(admin, cancellation);
-        foreach (var (entity, values) in plan.Changes)
-        {
-            Task ChangeAsync() => access.AlterQuotasAsync(
-                QuotaPlan.EntityOf(entity), QuotaPlan.AsNumbers(values), QuotaPlan.Default, mistake => Tell($"Check the quota of {entity}. {mistake}"));
-            if (!await TryAsync($"The quota of {entity}", ChangeAsync).ConfigureAwait(false))
+            var final = new SettingsPlan(state.SettingsOf, current, declared);
+            foreach (var (subject, key, value) in RolloutRetention.StandIns(final, Release.AsText(release.Config)))
             {
-                unchanged.Add(entity);
+                declared[subject][key] = value;
+                Tell($"{key} of {SubjectOf(subject)} is {value} until every pod has restarted.");
             }
         }
 
-        return unchanged;
+        return current;
     }
 
     /// <returns>The topics whose changes have failed.</returns>
-    private async Task<HashSet<string>> ChangeSettingsAsync(SettingsPlan plan)
+    private async Task<HashSet<string>> ChangeSettingsAsync(PlanSteps steps, SettingsPlan plan)
     {
-        HashSet<string> unchanged = [];
+        // Rules go first, because they may have to allow the other changes.
+        HashSet<string> unchanged = await steps.ChangeRulesAsync().ConfigureAwait(false) ? [] : [SettingsPlan.Cluster];
+        await steps.ChangeTopicSettingsAsync().ConfigureAwait(false);
+        unchanged.UnionWith(plan.Changes.Keys.Where(topic => _failed.Contains(Subject.Topic(topic))));
 
-        // Rules go first, because they may have to allow the other changes. A refused rule holds up no other setting.
-        foreach (var rule in plan.Changes.GetValueOrDefault(SettingsPlan.Cluster, []).Where(static pair => TopicRule.IsKey(pair.Key)))
+        // A terminating pod does not see the new release, and would apply a new default to a topic with its old settings.
+        bool holdsDefaults = HasOldRetention(plan, unchanged);
+        var values = plan.Changes.GetValueOrDefault(SettingsPlan.Cluster, [])
+            .Where(pair => !TopicRule.IsKey(pair.Key) && !(holdsDefaults && IsNewDefault(pair.Key))).ToDictionary();
+        try
         {
-            var change = new SettingsChange(ConfigResource.AllBrokers, [rule]);
-            if (!await TryAsync("topicRules", () => change.ApplyAsync(admin, cancellation)).ConfigureAwait(false))
+            if (values.Count > 0)
             {
-                unchanged.Add(SettingsPlan.Cluster);
+                await new SettingsChange(ConfigResource.AllBrokers, values).ApplyAsync(admin, cancellation).ConfigureAwait(false);
             }
         }
-
-        foreach (var (topic, all) in plan.Changes.OrderBy(static change => change.Key == SettingsPlan.Cluster))
+        catch (KafkaException failure)
         {
-            var planned = all.Where(static pair => !TopicRule.IsKey(pair.Key)).ToDictionary();
-            bool isCluster = topic == SettingsPlan.Cluster;
-
-            // A terminating pod does not see the new release, and would apply a new default to a topic with its old settings.
-            var values = isCluster && HasOldRetention(plan, unchanged) ? planned.Where(pair => !IsNewDefault(pair.Key)).ToDictionary() : planned;
-            var change = new SettingsChange(isCluster ? ConfigResource.AllBrokers : ConfigResource.Topic(topic), values);
-            Task ChangeAsync() => change.ApplyAsync(admin, cancellation);
-            if (values.Count > 0 && !await (isCluster ? TryAsync("config", ChangeAsync) : TryTopicAsync(topic, ChangeAsync)).ConfigureAwait(false))
-            {
-                unchanged.Add(topic);
-            }
+            Note(new Subject("value", "config"), failure);
+            unchanged.Add(SettingsPlan.Cluster);
         }
 
         return unchanged;
 
         bool IsNewDefault(string key) => RolloutRetention.DecidesDeletion(key) && plan.ValueOf(SettingsPlan.Cluster, key) is null;
-    }
-
-    private async Task CreateAndGrowTopicsAsync()
-    {
-        foreach (DeclaredTopic topic in release.Topics)
-        {
-            TopicImage? present = image.Topics.Find(topic.Name);
-            await TryTopicAsync(topic.Name, () => present is null ? CreateAsync(topic) : GrowAsync(topic, present)).ConfigureAwait(false);
-        }
-    }
-
-    private async Task CreateAsync(DeclaredTopic topic)
-    {
-        var wanted = new NewTopic(topic.Name, topic.Partitions, topic.Replicas) { Configs = Release.AsText(topic.Config ?? []).ToImmutableDictionary() };
-        (await admin.CreateTopicsAsync([wanted], null, cancellation).ConfigureAwait(false)).EnsureSuccess();
-        Tell($"Created the topic {topic.Name}.");
-    }
-
-    private async Task GrowAsync(DeclaredTopic topic, TopicImage present)
-    {
-        if (topic.Partitions < present.Partitions.Length || topic.Replicas < present.Partitions[0].Replicas.Length)
-        {
-            // No mistake, or a rollback to earlier values would fail.
-            Tell($"{topic.Name} has more partitions or replicas than the values say, and keeps them.");
-        }
-
-        if (topic.Partitions > present.Partitions.Length)
-        {
-            Dictionary<string, NewPartitions> more = new() { [topic.Name] = new NewPartitions(topic.Partitions.Value) };
-            (await admin.CreatePartitionsAsync(more, null, cancellation).ConfigureAwait(false)).EnsureSuccess();
-        }
-    }
-
-    private async Task<AclBinding[]> FindMissingAsync(AclBinding[] declared) => declared.Length == 0
-        ? []
-        : [.. declared.Except(await admin.DescribeAclsAsync(new AclFilter(), null, cancellation).ConfigureAwait(false))];
-
-    private async Task ChangeAclsAsync(AclBinding[] missing, AclBinding[] withdrawn)
-    {
-        if (missing.Length > 0)
-        {
-            // An allow rule that matches nothing grants nothing, and its odd name may be meant.
-            await new AccessChanges(admin, cancellation).AddAclsAsync(
-                [.. missing.OrderBy(static acl => acl.Permission != AclPermission.Deny)],
-                OddRules,
-                (acl, mistake) => Tell($"Check the rule in acls for {acl.Principal} and '{acl.ResourceName}'. {mistake}")).ConfigureAwait(false);
-        }
-
-        if (withdrawn.Length > 0)
-        {
-            (await admin.DeleteAclsAsync(withdrawn.Select(FilterOf), null, cancellation).ConfigureAwait(false)).EnsureSuccess();
-        }
     }
 
     private async Task RecordAsync(AppliedDeclarations applied)
@@ -328,31 +261,30 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         _stored = changes.ToDictionary(static pair => pair.Key, static pair => pair.Value ?? "");
     }
 
-    private Task<bool> TryTopicAsync(string topic, Func<Task> change) => TryAsync($"The topic {topic}", change, topic);
-
-    private async Task<bool> TryAsync(string subject, Func<Task> change, string? topic = null)
+    private void NoteCreation(Subject topic, KafkaException? failure)
     {
-        try
+        Note(topic, failure);
+        if (failure is null)
         {
-            await change().ConfigureAwait(false);
-            return true;
-        }
-        catch (KafkaException failure) when (failure.Code != ErrorCode.RequestTimedOut)
-        {
-            Note(subject, failure, topic);
-            return false;
+            Tell($"Created the topic {topic.Name}.");
         }
     }
 
     /// <summary>The chart allows no more replicas than brokers, so those that are missing will come.</summary>
-    private void Note(string subject, KafkaException failure, string? topic = null)
+    private void Note(Subject subject, KafkaException? failure)
     {
-        bool willPass = failure.IsRetriable || failure.Code is ErrorCode.InvalidReplicationFactor or ErrorCode.ReassignmentInProgress
-            or ErrorCode.TopicAlreadyExists or ErrorCode.InvalidPartitions;
-        (willPass ? Postponed : Mistakes).Add($"{subject}: {failure.Message}");
-        if (!willPass && topic is not null)
+        if (failure is null)
         {
-            _refusedTopics.Add(topic);
+            return;
+        }
+
+        bool willPass = failure.IsRetriable || failure.Code is ErrorCode.InvalidReplicationFactor or ErrorCode.ReassignmentInProgress
+            or ErrorCode.TopicAlreadyExists or ErrorCode.InvalidPartitions or ErrorCode.RequestTimedOut;
+        (willPass ? Postponed : Mistakes).Add($"{subject}: {failure.Message}");
+        _failed.Add(subject);
+        if (!willPass && subject.Kind == Subject.TopicKind)
+        {
+            _refusedTopics.Add(subject.Name);
         }
     }
 }

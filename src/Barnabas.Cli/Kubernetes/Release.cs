@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Barnabas.Operations.Declaring;
+using Barnabas.Tools.Declaring;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Kubernetes;
@@ -68,6 +70,8 @@ internal sealed partial record Release
 
     public Dictionary<string, JsonElement> Config { get; set; } = [];
 
+    public Dictionary<string, DeclaredTeam> Teams { get; set; } = [];
+
     public DeclaredTopic[] Topics { get; set; } = [];
 
     public DeclaredAcl[] Acls { get; set; } = [];
@@ -107,11 +111,20 @@ internal sealed partial record Release
     public static bool IsController(int id) => id < FirstBrokerId;
 
     /// <summary>YAML has numbers and truth values, but settings are text.</summary>
-    public static Dictionary<string, string> AsText(Dictionary<string, JsonElement> settings) => settings
-        .Where(static pair => pair.Value.ValueKind != JsonValueKind.Null)
-        .ToDictionary(
-            static pair => pair.Key,
-            static pair => pair.Value.ValueKind == JsonValueKind.String ? pair.Value.GetString()! : pair.Value.GetRawText());
+    public static Dictionary<string, string> AsText(Dictionary<string, JsonElement> settings) => SettingTexts.Of(settings);
+
+    /// <exception cref="ToolException">A quota is not a number.</exception>
+    public Declaration ToDeclaration()
+    {
+        var declaration = new Declaration();
+        var declarer = new Declarer(declaration);
+        Teams.ToList().ForEach(team => declarer.AddTeam(team.Key, team.Value));
+        TopicRules.ToList().ForEach(rule => declarer.AddRule(rule.Key, rule.Value));
+        Array.ForEach(Topics, declarer.Add);
+        Array.ForEach(Acls, declarer.Add);
+        Array.ForEach(Quotas, declarer.Add);
+        return declaration;
+    }
 
     public bool IsBroker(int id) => !Dedicated || !IsController(id);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Operations.Declaring;
 
 namespace Barnabas.Cli.Kubernetes;
 

@@ -11,6 +11,7 @@ using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Offsets;
 using Barnabas.Operations.Settings;
+using Barnabas.Operations.Usage;
 using Barnabas.Schemas.Languages;
 using Barnabas.WebConsole.Access;
 using Barnabas.WebConsole.Cluster;
@@ -41,6 +42,7 @@ namespace Barnabas.WebConsole.Serving;
 [JsonSerializable(typeof(BalanceJobs.Status))]
 [JsonSerializable(typeof(BrokerLoad))]
 [JsonSerializable(typeof(BrokerRow))]
+[JsonSerializable(typeof(ClusterUsage))]
 [JsonSerializable(typeof(ConfigSource))]
 [JsonSerializable(typeof(GroupFacts))]
 [JsonSerializable(typeof(GroupState))]

@@ -68,6 +68,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "DELETE /acls" => ChangeAsync(call, AccessApi.RemoveAclAsync),
         "GET /users" => AccessApi.ListUsersAsync(call),
         "PUT /users" => ChangeAsync(call, AccessApi.AlterUserAsync),
+        "GET /usage" => UsageApi.ReadAsync(call, time),
         "GET /quotas" => AccessApi.ListQuotasAsync(call),
         "PUT /quotas" => ChangeAsync(call, AccessApi.AlterQuotaAsync),
         "GET /cluster" => ClusterApi.DescribeAsync(call, _balancer.Jobs),

@@ -11,6 +11,19 @@ namespace Barnabas.Operations.Access;
 /// </summary>
 internal sealed class AccessChanges(IAdminClient admin, CancellationToken cancellation)
 {
+    /// <summary>Why a quota would not apply to whom it seems to name; null if it would.</summary>
+    public static string? MistakeIn(QuotaEntity entity, string defaultHint)
+    {
+        if ($"{entity.User?.Name}{entity.ClientId?.Name}{entity.Ip?.Name}".Contains('*'))
+        {
+            return $"In a quota, * is only a character. Name one user, client or address, or write {defaultHint} for everybody else.";
+        }
+
+        return entity.User?.Name?.StartsWith("User:", StringComparison.Ordinal) == true
+            ? "Unlike an ACL, a quota names the user without User: in front."
+            : null;
+    }
+
     public async Task AddAclsAsync(IReadOnlyList<AclBinding> acls, AclMistakes mistakes, Action<AclBinding, string> onMistake)
     {
         mistakes.Report(acls, await AppliesRangesAsync(acls).ConfigureAwait(false), onMistake);
@@ -26,15 +39,9 @@ internal sealed class AccessChanges(IAdminClient admin, CancellationToken cancel
     public async Task AlterQuotasAsync(
         QuotaEntity entity, IReadOnlyDictionary<string, double?> values, string defaultHint, Action<string> onMistake)
     {
-        bool sets = values.Values.Any(static value => value is not null);
-        if (sets && $"{entity.User?.Name}{entity.ClientId?.Name}{entity.Ip?.Name}".Contains('*'))
+        if (values.Values.Any(static value => value is not null) && MistakeIn(entity, defaultHint) is { } mistake)
         {
-            onMistake($"In a quota, * is only a character. Name one user, client or address, or write {defaultHint} for everybody else.");
-        }
-
-        if (sets && entity.User?.Name?.StartsWith("User:", StringComparison.Ordinal) == true)
-        {
-            onMistake("Unlike an ACL, a quota names the user without User: in front.");
+            onMistake(mistake);
         }
 
         Dictionary<QuotaEntity, IReadOnlyDictionary<string, double?>> change = new() { [entity] = values };

@@ -33,4 +33,6 @@ internal static class ExtensionTags
     public const int TopicOrigin = 0xBA67;
     public const int Arrival = 0xBA6A;
     public const int KnownPartitions = 0xBA6B;
+    public const int Usage = 0xBA75;
+    public const int Logins = 0xBA76;
 }

@@ -5,6 +5,7 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Operations.Access;
+using Barnabas.Operations.Declaring;
 using Barnabas.Operations.Settings;
 using Barnabas.Testing;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,7 @@
 using Barnabas.Cli.Kubernetes;
 using Barnabas.Client.Administration.Clusters;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Tools.Declaring;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
 

@@ -80,6 +80,7 @@ restoreFlags: {{ .Values.restoreAs | default "" | splitList " " | rest | join " 
 controllers: {{ .Values.controllers }}
 brokers: {{ .Values.brokers }}
 restartGapSeconds: {{ .Values.restartGapSeconds }}
+teams: {{ .Values.teams | default dict | toJson }}
 topics: {{ .Values.topics | default list | toJson }}
 acls: {{ .Values.acls | default list | toJson }}
 quotas: {{ .Values.quotas | default list | toJson }}

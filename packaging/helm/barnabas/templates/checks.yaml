@@ -7,6 +7,9 @@
 {{- if eq $brokers 0 }}
   {{- fail "Dedicated controllers are not brokers: set brokers to 1 or more." }}
 {{- end }}
+{{- if and .Values.teams (not .Values.auth.secret) }}
+  {{- fail "teams need logins: set auth.secret." }}
+{{- end }}
 {{- if and .Values.acls (not .Values.auth.secret) }}
   {{- fail "acls need logins: set auth.secret." }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- /* The ConfigMap changes only after "prepare", which therefore gets the next release as an argument. */ -}}
-{{- $next := omit (include "barnabas.release" . | fromYaml) "topics" "acls" "quotas" "topicRules" | toJson }}
+{{- $next := omit (include "barnabas.release" . | fromYaml) "teams" "topics" "acls" "quotas" "topicRules" | toJson }}
 {{- /* A pod with a wrong image is never replaced, so an installation tries it first. A parent chart may yet have to create the pull Secret. */}}
 {{- $before := print "pre-upgrade,pre-rollback" (contains "/charts/" .Template.BasePath | ternary "" ",pre-install") }}
 {{- $labels := merge (include "barnabas.labels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) }}

@@ -15,6 +15,9 @@ public sealed class BrokerConfiguration
     /// <summary>Cluster-wide settings whose names begin with this mark the internal topics that still have to gain replicas.</summary>
     internal const string GrowthMarkPrefix = "barnabas.growing.topic.";
 
+    /// <summary>Begins the keys in which <c>barnabas apply</c> records what a file has declared.</summary>
+    private const string ClaimMarkPrefix = "barnabas.applied.";
+
     private static readonly Dictionary<string, string> Nothing = [];
     private readonly ConfigLayers _layers;
 
@@ -443,7 +446,8 @@ public sealed class BrokerConfiguration
         bool isKnown = ConfigTable.Broker.TryFindWithListenerPrefix(name, out ConfigDefinition? definition);
 
         // The tools of Apache Kafka 3 refuse to change any cluster-wide setting while the value of one is hidden.
-        bool isSensitive = isKnown ? definition!.IsSensitive : !name.StartsWith(GrowthMarkPrefix, StringComparison.Ordinal);
+        bool isMark = name.StartsWith(GrowthMarkPrefix, StringComparison.Ordinal) || name.StartsWith(ClaimMarkPrefix, StringComparison.Ordinal);
+        bool isSensitive = isKnown ? definition!.IsSensitive : !isMark;
         IReadOnlyList<ConfigSynonym> synonyms = [.. _layers.Synonyms(name, isSensitive).Where(shown)];
         return new(
             name,

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using Barnabas.Broker.Metrics;
+using Barnabas.Protocol.OwnMessages;
 
 namespace Barnabas.Broker.Quotas;
 
@@ -11,25 +11,27 @@ internal sealed class UserTraffic
     private const string Others = "others";
 
     private readonly ConcurrentDictionary<string, Totals> _users = new(StringComparer.Ordinal);
-    private readonly Instrument[] _instruments;
     private readonly Lock _gate = new();
     private volatile int _room;
 
     public UserTraffic(Instruments instruments, int maxSeries)
     {
         _room = maxSeries - 1;
-        _instruments =
-        [
-            Declare("written.bytes", "Bytes of a user's produce requests, as quotas count them.", static user => user.Written),
-            Declare("read.bytes", "Bytes of records sent to a user's consumers.", static user => user.Read),
-            Declare("throttled.ms", "Milliseconds for which quotas have held a user back.", static user => user.ThrottledMs),
-        ];
+        Declare("written.bytes", "Bytes of a user's produce requests, as quotas count them.", static user => user.Written);
+        Declare("read.bytes", "Bytes of records sent to a user's consumers.", static user => user.Read);
+        Declare("throttled.ms", "Milliseconds for which quotas have held a user back.", static user => user.ThrottledMs);
 
-        Instrument Declare(string name, string description, Func<Totals, long> read) => instruments.Totals(
+        void Declare(string name, string description, Func<Totals, long> read) => instruments.Totals(
             $"barnabas.user.{name}", description, () => _users.Select(user => Instruments.Series(read(user.Value), "principal", user.Key)));
     }
 
-    public bool IsObserved => Array.Exists(_instruments, static instrument => instrument.Enabled);
+    public IEnumerable<UsageReply.UserUsage> Read() => _users.Select(static user => new UsageReply.UserUsage
+    {
+        Principal = user.Key,
+        WrittenBytes = Interlocked.Read(ref user.Value.Written),
+        ReadBytes = Interlocked.Read(ref user.Value.Read),
+        ThrottledMs = Interlocked.Read(ref user.Value.ThrottledMs),
+    });
 
     public void Add(string principal, long written, long read, int throttledMs)
     {

@@ -8,5 +8,5 @@ internal interface IRequestObserver
     /// <summary>Returns the timestamp for <see cref="OnAnswered"/>, or null if there is no listener for the metrics.</summary>
     long? Begin();
 
-    void OnAnswered(RequestContext context, IResponse? response, long began);
+    void OnAnswered(RequestContext context, IResponse? response, long? began);
 }

@@ -108,11 +108,7 @@ internal sealed partial class RequestDispatcher : IRequestProcessor
             context.Quotas?.OnAnswered(response);
         }
 
-        if (began is not null)
-        {
-            _metrics.OnAnswered(context, response, began.Value);
-        }
-
+        _metrics.OnAnswered(context, response, began);
         if (response is null)
         {
             request.CompleteWithoutResponse();

@@ -26,25 +26,29 @@ internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics tra
         new() { HistogramBucketBoundaries = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000, 30_000] });
 
     public long? Begin() =>
-        _requests.Enabled || _time.Enabled || _errors.Enabled || _throttled.Enabled || traffic.CountsFetches || users.IsObserved ? time.GetTimestamp() : null;
+        _requests.Enabled || _time.Enabled || _errors.Enabled || _throttled.Enabled || traffic.CountsFetches ? time.GetTimestamp() : null;
 
-    public void OnAnswered(RequestContext context, IResponse? response, long began)
+    public void OnAnswered(RequestContext context, IResponse? response, long? began)
     {
-        KeyValuePair<string, object?> request = new("request", NameOf(context));
-        _requests.Add(1, request);
-        _time.Record(time.GetElapsedTime(began).TotalMilliseconds, request);
         int delayMs = (response as IThrottledResponse)?.ThrottleTimeMs ?? context.Quotas?.DelayAtArrivalMs ?? 0;
-        if (delayMs > 0)
-        {
-            _throttled.Add(delayMs, request);
-        }
-
         bool isOfConsumer = context.IsFromFollower == false || response is ShareFetchResponse;
         users.Add(
             context.Connection.PrincipalText,
             written: context.ApiKey == ApiKey.Produce ? context.Bytes : 0,
             read: isOfConsumer && response is not null ? MeteredRequest.BytesOf(response) : 0,
             Math.Max(delayMs, 0));
+        if (began is null)
+        {
+            return;
+        }
+
+        KeyValuePair<string, object?> request = new("request", NameOf(context));
+        _requests.Add(1, request);
+        _time.Record(time.GetElapsedTime(began.Value).TotalMilliseconds, request);
+        if (delayMs > 0)
+        {
+            _throttled.Add(delayMs, request);
+        }
 
         if (response is FetchResponse fetched && context.IsFromFollower is { } byFollower)
         {

@@ -43,6 +43,14 @@ internal static class TopicSettings
             : new UsageException($"Topics have no setting '{name}': {Suggestion.For(name, [.. described, "retention"], Advice)}");
     }
 
+    public static string ValueOf(string key, string text)
+    {
+        string value = text == "forever" && key.StartsWith("retention.", StringComparison.Ordinal) ? "-1" : Units.Expand(key, text);
+        return key.Split('.')[^1] is var unit && unit is "ms" or "bytes" && !long.TryParse(value, CultureInfo.InvariantCulture, out _)
+            ? throw new UsageException($"{key} is '{text}': write a number, or one with a unit such as {(unit == "ms" ? "10min or 7d" : "100MB or 2GiB")}.")
+            : value;
+    }
+
     private static bool HasTwoKeys(string name) => name is "retention" or "segment" or "local.retention";
 
     /// <summary>The unit chooses between keys such as retention.ms and retention.bytes.</summary>
@@ -59,13 +67,5 @@ internal static class TopicSettings
         return isTime != isSize && !value.EndsWith('M')
             ? $"{name}.{(isTime ? "ms" : "bytes")}"
             : throw new UsageException($"{name} is '{value}': write forever, default, or a time or size such as 10min, 7d or 2GiB.");
-    }
-
-    private static string ValueOf(string key, string text)
-    {
-        string value = text == "forever" && key.StartsWith("retention.", StringComparison.Ordinal) ? "-1" : Units.Expand(key, text);
-        return key.Split('.')[^1] is var unit && unit is "ms" or "bytes" && !long.TryParse(value, CultureInfo.InvariantCulture, out _)
-            ? throw new UsageException($"{key} is '{text}': write a number, or one with a unit such as {(unit == "ms" ? "10min or 7d" : "100MB or 2GiB")}.")
-            : value;
     }
 }

@@ -1,7 +1,7 @@
-namespace Barnabas.Cli.Kubernetes;
+namespace Barnabas.Operations.Declaring;
 
 /// <summary>
-/// Which settings a release changes: those that it declares get its values, and those that it no longer declares get back what
+/// Which settings a declaration changes: those that it declares get its values, and those that it no longer declares get back what
 /// they had before. What was set by hand stays. Pure.
 /// </summary>
 internal sealed class SettingsPlan
@@ -12,7 +12,7 @@ internal sealed class SettingsPlan
     private readonly Func<string, IReadOnlyDictionary<string, string>?> _settingsOf;
 
     /// <param name="settingsOf">Returns the present settings of a subject, or null if it does not exist.</param>
-    /// <param name="owned">What earlier releases have declared.</param>
+    /// <param name="owned">What was declared earlier.</param>
     /// <param name="declared">The settings of each declared subject, also of one that has none.</param>
     public SettingsPlan(
         Func<string, IReadOnlyDictionary<string, string>?> settingsOf, OwnedSetting[] owned, Dictionary<string, Dictionary<string, string>> declared)
