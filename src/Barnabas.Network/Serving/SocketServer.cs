@@ -229,27 +229,27 @@ internal sealed class SocketServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts no further request of the matching connections, and returns those connections. Each closes when its requests in
-    /// progress are complete, or after <paramref name="patience"/>.
+    /// Starts no further request of the matching connections, and closes each when its requests in progress are complete, or
+    /// after <paramref name="patience"/>. Returns those connections.
     /// </summary>
-    internal List<ConnectionContext> CloseWhenAnswered(Func<ConnectionContext, bool> isMeant, TimeSpan patience)
+    internal Task<ConnectionContext[]> CloseWhenAnsweredAsync(Func<ConnectionContext, bool> isMeant, TimeSpan patience)
     {
-        List<ConnectionContext> closing = [];
+        List<Task<ConnectionContext>> closing = [];
         foreach ((_, ServerConnection connection) in _connections)
         {
             if (!connection.IsStopping && !connection.IsClosed && isMeant(connection.Context))
             {
-                closing.Add(connection.Context);
-                _ = CloseAsync(connection);
+                closing.Add(CloseAsync(connection));
             }
         }
 
-        return closing;
+        return Task.WhenAll(closing);
 
-        async Task CloseAsync(ServerConnection connection)
+        async Task<ConnectionContext> CloseAsync(ServerConnection connection)
         {
             await connection.StopAsync().WaitAsync(patience, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             connection.Close(CloseCause.Stopped, "its requests took too long to finish", null);
+            return connection.Context;
         }
     }
 

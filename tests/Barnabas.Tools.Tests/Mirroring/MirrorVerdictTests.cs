@@ -195,8 +195,9 @@ public sealed class MirrorVerdictTests(TwoClusters clusters) : MirrorTestBase(cl
 
         var refusal = new CreateTopicsResponse { Topics = [new() { Name = Topic, ErrorCode = ErrorCode.PolicyViolation }] };
         New.Replies.Next(ApiKey.CreateTopics, FakeReply.Answer(refusal));
-        Assert.Contains("repeat the command", (await RunAsync($"{rejoin} --execute --accept history:{Topic}")).Failed().Error);
-        (await RunAsync($"{rejoin} --execute")).Succeeded();
+        string accepted = $"{rejoin} --execute --accept history:{Topic}";
+        Assert.Contains("Cannot replace the topic", (await RunAsync(accepted)).Failed().Error);
+        (await RunAsync(accepted)).Succeeded();
         await CopyAsync();
         await AssertSameAsync();
         Assert.Equal(2, File.ReadAllLines(Files.Combine($"{First}.jsonl")).Length);

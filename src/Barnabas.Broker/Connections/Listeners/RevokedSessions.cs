@@ -2,6 +2,7 @@ using Barnabas.Broker.Authentication;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
+using Barnabas.Network.Serving;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Listeners;
@@ -40,23 +41,25 @@ internal sealed partial class RevokedSessions(NodeContext node, params Listeners
         do
         {
             covered = Volatile.Read(ref _changes);
-            Tasks.Try("ending the sessions of changed credentials", Sweep);
+            foreach (SocketServer server in listeners.Select(static listener => listener.Server).OfType<SocketServer>())
+            {
+                Tasks.Start("ending the sessions of changed credentials", () => SweepAsync(server));
+            }
         }
         while (Interlocked.Add(ref _changes, -covered) > 0);
     }
 
-    private void Sweep()
+    /// <summary>Has visited all connections before it first waits.</summary>
+    private async Task SweepAsync(SocketServer server)
     {
-        foreach (ListenersPart listener in listeners)
+        var closing = server.CloseWhenAnsweredAsync(static connection => connection.Login is SaslSession { IsRevoked: true }, Patience);
+        ConnectionContext[] closed = await Tasks.UntilStopping(closing).ConfigureAwait(false);
+        foreach (var (principal, count) in closed.CountBy(static connection => connection.Principal.ToString()))
         {
-            var closing = listener.Server?.CloseWhenAnswered(static connection => connection.Login is SaslSession { IsRevoked: true }, Patience);
-            foreach (var (principal, count) in (closing ?? []).CountBy(static connection => connection.Principal.ToString()))
-            {
-                LogEnded(count, SaslSession.Shortened(principal));
-            }
+            LogEnded(count, SaslSession.Shortened(principal));
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Closing {Count} connections of {Principal}, whose credential has been deleted or changed")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Closed {Count} connections of {Principal}, whose credential has been deleted or changed")]
     private partial void LogEnded(int count, string principal);
 }
