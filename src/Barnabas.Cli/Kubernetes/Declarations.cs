@@ -3,6 +3,7 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Rules;
+using Barnabas.Network.Sasl.Scram;
 using Barnabas.Operations.Access;
 using Barnabas.Operations.Declaring;
 using Barnabas.Operations.Settings;
@@ -131,7 +132,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     {
         Mistakes.AddRange(from user in passwords where user.Value is "" select $"The user {user.Key}: Its password in auth.secret is empty.");
         var users = new Declaration();
-        foreach (var (user, password) in passwords.Where(static user => user.Value is not ""))
+        foreach (var (user, password) in passwords.Where(user => user.Value is not "" && !HasPassword(user.Key, user.Value)))
         {
             users.Users[user] = new DeclaredUser(password);
         }
@@ -153,6 +154,14 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
         unchanged.Any(subject => plan.Changes[subject].Keys.Any(RolloutRetention.DecidesDeletion));
 
     private static string SubjectOf(string topic) => topic == SettingsPlan.Cluster ? "the cluster" : topic;
+
+    /// <summary>Setting a password again would close the user's connections.</summary>
+    private bool HasPassword(string user, string password)
+    {
+        ScramHash hash = ScramHash.Sha512;
+        return image.Scram.Credentials.TryGetValue((user, hash.Code), out var stored)
+            && stored.StoredKey.Span.SequenceEqual(hash.StoredKey(hash.SaltedPassword(password, stored.Salt.Span, stored.Iterations)));
+    }
 
     private void TellOddities(ClusterState state, Declaration declaration, ClusterPlan plan)
     {

@@ -1,7 +1,9 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
+using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations;
 using Barnabas.Operations.Access;
@@ -67,7 +69,8 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
     }
 
     private static Dictionary<string, string> With(IReadOnlyDictionary<string, string> settings, IEnumerable<KeyValuePair<string, string?>> changes) =>
-        changes.Concat(settings!).DistinctBy(static pair => pair.Key).Where(static pair => pair.Value is not null).ToDictionary()!;
+        changes.UnionBy(settings.Select(static pair => KeyValuePair.Create(pair.Key, (string?)pair.Value)), static pair => pair.Key)
+            .Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Key, static pair => pair.Value!);
 
     private void Refuse(Subject subject, string reason) => Mistakes.Add(files.About(subject, reason));
 
@@ -193,7 +196,7 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
         }
 
         // A topic that is only validated shows the brokers' defaults, unless the earlier rules refuse it.
-        var sample = new Client.Administration.Topics.NewTopic($"barnabas-apply-{run.Context.Random.Next()}");
+        var sample = new NewTopic($"barnabas-apply-{run.Context.Random.Next()}");
         var validated = await admin.CreateTopicsAsync([sample], new AlterationOptions { ValidateOnly = true }, run.Cancellation).ConfigureAwait(false);
         var defaults = validated[sample.Name].IsSuccess ? validated[sample.Name].Value : null;
         foreach (var topic in _plan.NewTopics)

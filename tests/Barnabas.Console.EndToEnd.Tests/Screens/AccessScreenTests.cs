@@ -55,6 +55,9 @@ public sealed class AccessScreenTests(ShopInBrowser shop)
         await tab.ConfirmAsync("Remove");
         await tab.SeeAsync("no quotas");
 
+        await tab.FollowAsync("Usage");
+        await tab.SeeAsync("Storage, with all replicas");
+
         await tab.FollowAsync("Users");
         await tab.PressAsync("Add user");
         await tab.FillAsync("Name", "alice");

@@ -102,7 +102,7 @@ public sealed class GuardTests(Shop shop)
         string[] forbidden =
         [
             "POST records/search?topic=listed", "POST topic?topic=new", "DELETE topic?topic=open", "GET topic/config?topic=open", "GET group?group=secret-group",
-            "DELETE group?group=mine", "GET acls", "GET users", "GET quotas", "GET cluster/drain?broker=1", "GET why?kind=topic&name=secret",
+            "DELETE group?group=mine", "GET acls", "GET users", "GET quotas", "GET usage", "GET cluster/drain?broker=1", "GET why?kind=topic&name=secret",
             "DELETE topic/records?topic=open", "DELETE group/offsets?group=mine&topic=open", "GET broker/config?broker=1", "PUT broker/config?broker=all",
         ];
         foreach (string call in forbidden)

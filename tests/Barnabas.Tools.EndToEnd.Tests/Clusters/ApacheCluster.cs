@@ -3,7 +3,7 @@ using Barnabas.Tools.Tests.Running;
 namespace Barnabas.Tools.EndToEnd.Tests.Clusters;
 
 /// <summary>
-/// A broker of Apache Kafka 4.3 in a process of its own; not started if Apache Kafka is missing. Our tool formats its directory, as a quorum that keeps its
+/// A broker of Apache Kafka in a process of its own; not started if Apache Kafka is missing. Our tool formats its directory, as a quorum that keeps its
 /// voters in its log, with the SCRAM credential of a user.
 /// </summary>
 public sealed class ApacheCluster : IAsyncLifetime
@@ -18,6 +18,8 @@ public sealed class ApacheCluster : IAsyncLifetime
     private readonly List<BrokerProcess> _nodes = [];
     private readonly int _saslPort = Ports.Next();
 
+    public string Version { get; init; } = "4.3";
+
     public string BootstrapServers => First.Bootstrap;
 
     public string BootstrapControllers => $"127.0.0.1:{First.ControllerPort}";
@@ -27,7 +29,7 @@ public sealed class ApacheCluster : IAsyncLifetime
     {
         get
         {
-            ApacheKafka.Require();
+            ApacheKafka.Require(Version);
             return _nodes[0];
         }
     }
@@ -42,7 +44,7 @@ public sealed class ApacheCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (ApacheKafka.MissingBecause("4.3") is null)
+        if (ApacheKafka.MissingBecause(Version) is null)
         {
             await StartAsync(1, _saslPort, "--standalone", "--add-scram", $"SCRAM-SHA-512=[name={User},password=secret,iterations=5000]");
         }
@@ -63,7 +65,7 @@ public sealed class ApacheCluster : IAsyncLifetime
     private async Task<string> StartAsync(int id, int saslPort, params string[] formatFlags)
     {
         BrokerProcess node = new(
-            BrokerKind.Apache,
+            Version == "4.4" ? BrokerKind.Apache44 : BrokerKind.Apache,
             null,
             ("node.id", $"{id}"),
             ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT"),

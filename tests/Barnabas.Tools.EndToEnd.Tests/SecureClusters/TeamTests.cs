@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Serialization;
 using Barnabas.Protocol.Configuration;
+using Barnabas.Tools.Tests.Running;
 
 namespace Barnabas.Tools.EndToEnd.Tests.SecureClusters;
 
@@ -25,10 +26,7 @@ public sealed class TeamTests
         string profile = await File.ReadAllTextAsync(Path.Combine(site.Root, "admin.properties"));
         await File.WriteAllTextAsync(file, Regex.Replace(profile, "username=.*;", "username=\"shop\" password=\"shop-secret\";"));
 
-        const string Project = "Barnabas.Samples.Shop";
-        var own = new DirectoryInfo(AppContext.BaseDirectory);
-        string shop = Path.Combine(own.Parent!.Parent!.FullName, Project, own.Name, $"{Project}.dll");
-        await ShopProcess.CheckAsync(shop, $"--ClientFile={file}", "--Prefix=shop.");
+        await RunShopAsync(file);
 
         await site.UntilShownAsync("redrive", "--topic shop.payments.shop.mail.dead-letter --dry-run", "would put 1 record");
         string team = site.Admin.Replace("admin.properties", "shop.properties");
@@ -38,5 +36,42 @@ public sealed class TeamTests
         await using var producer = new KafkaProducer<string, string?>(options with { ValueSerializer = Serializers.Avro<string>() });
         await producer.SendAsync(new("shop.orders", "ann", "a pen"));
         Assert.Contains("shop.orders-value", await RepairSite.RunAsync("schemas", $"list {team}"));
+    }
+
+    [Fact]
+    public async Task One_file_sets_up_five_teams_and_the_shop_runs_as_one_of_them()
+    {
+        await using var site = new RepairSite();
+        await site.CreateAsync();
+        string[] teams = ["shop", "stock", "mail", "billing", "search"];
+        string yaml = Path.Combine(site.Root, "kafka.yaml");
+        await Task.WhenAll(teams.Select(team => File.WriteAllTextAsync(Path.Combine(site.Root, team), $"{team}-secret")));
+        await File.WriteAllLinesAsync(yaml,
+        [
+            "teams:", .. teams.Select(static team => $"  {team}: {{ users: [{team}], reads: [stock.levels], quota: {{ producer_byte_rate: 10MB }} }}"),
+            "users:", .. teams.Select(team => $"  {team}: {{ password: '${{directory:{site.Root}:{team}}}' }}"),
+            "topicRules:", .. teams.Select(static team => $"  {team}: prefix={team}. replicas=3.. retention.ms=1d.. protected=true"),
+            "topics: [{ name: stock.levels }, { name: billing.invoices, partitions: 2, config: { retention.ms: 30d } }]",
+        ]);
+        await RepairSite.RunAsync("apply", $"{yaml} --yes {site.Admin}");
+
+        string file = Path.Combine(site.Root, "shop.properties");
+        string profile = await File.ReadAllTextAsync(Path.Combine(site.Root, "admin.properties"));
+        await File.WriteAllTextAsync(file, Regex.Replace(profile, "username=.*;", "username=\"shop\" password=\"shop-secret\";"));
+        await RunShopAsync(file);
+
+        string shop = site.Admin.Replace("admin.properties", "shop.properties");
+        await RepairSite.RunAsync("consume", $"stock.levels {shop}");
+        Assert.Contains("User:shop", (await OurTool.RunAsync("consume", $"billing.invoices {shop}")).Failed().Error);
+        Assert.Equal("Nothing to change.\n", await RepairSite.RunAsync("apply", $"{yaml} {site.Admin}"));
+        Assert.Matches(@"(?s)shop +[1-9].*shop\. +[1-9]", await RepairSite.RunAsync("usage", site.Admin));
+    }
+
+    private static async Task RunShopAsync(string clientFile)
+    {
+        const string Project = "Barnabas.Samples.Shop";
+        var own = new DirectoryInfo(AppContext.BaseDirectory);
+        string shop = Path.Combine(own.Parent!.Parent!.FullName, Project, own.Name, $"{Project}.dll");
+        await ShopProcess.CheckAsync(shop, $"--ClientFile={clientFile}", "--Prefix=shop.");
     }
 }

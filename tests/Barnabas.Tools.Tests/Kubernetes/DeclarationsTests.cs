@@ -317,6 +317,27 @@ public sealed class DeclarationsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Only_a_password_that_differs_is_set_again()
+    {
+        await SetAsync("1", new() { ["billing"] = "same", ["mail"] = "old" });
+        var (billing, mail) = (SaltOf("billing"), SaltOf("mail"));
+
+        await SetAsync("2", new() { ["billing"] = "same", ["mail"] = "new" });
+
+        Assert.Equal(billing, SaltOf("billing"));
+        Assert.NotEqual(mail, SaltOf("mail"));
+
+        byte[] SaltOf(string user) => Image.Scram.Credentials[(user, (sbyte)ScramMechanism.Sha512)].Salt.ToArray();
+
+        async Task SetAsync(string hash, Dictionary<string, string> passwords)
+        {
+            var attempt = new Declarations(_admin, Image, PodNodeTests.Three, CancellationToken.None) { Tell = static _ => { } };
+            await attempt.ApplyAsync(hash, null, passwords);
+            await Wait.UntilAsync(() => Task.FromResult(Applied.Hash == hash));
+        }
+    }
+
+    [Fact]
     public async Task A_topic_that_lacks_brokers_is_postponed_and_holds_up_no_other()
     {
         Declarations attempt = await AttemptAsync(""" "topics": [{"name": "wide", "replicas": 3}, {"name": "narrow"}] """);
@@ -337,6 +358,18 @@ public sealed class DeclarationsTests : IAsyncLifetime
         AclOperation[] left = await AclsOfAsync("reports");
         Assert.Contains(AclOperation.Read, left);
         Assert.DoesNotContain(AclOperation.Write, left);
+    }
+
+    [Fact]
+    public async Task A_team_gets_its_rights_and_quota_and_loses_them_again()
+    {
+        await ApplyAsync(""" "teams": {"shop": {"users": ["shop"], "reads": ["stock.levels"], "quota": {"producer_byte_rate": "10MB"}}} """);
+        Assert.Equal(5, (await AclsOfAsync("shop")).Length);
+        Assert.Equal([10_000_000d], Assert.Single(await _admin.DescribeClientQuotasAsync(new QuotaFilter())).Value.Values);
+
+        await ApplyAsync(""" "teams": {} """);
+        Assert.Empty(await AclsOfAsync("shop"));
+        Assert.Empty(await _admin.DescribeClientQuotasAsync(new QuotaFilter()));
     }
 
     [Fact]

@@ -1,0 +1,197 @@
+using System.Text.Json.Nodes;
+using Barnabas.Client.Administration.Security;
+using Barnabas.Metadata.Images;
+using Barnabas.Testing;
+using Barnabas.Tools.Tests.Running;
+using Barnabas.Tools.Tests.Status;
+
+namespace Barnabas.Tools.Tests.Declaring;
+
+/// <summary>What a pipeline does with the files of a cluster.</summary>
+[Slow]
+public sealed class ApplyToolTests : IAsyncLifetime
+{
+    private const string Forced = "--yes --allow-data-loss --allow-mass-removal";
+
+    private readonly TemporaryDirectory _home = new();
+    private KafkaCluster _kafka = null!;
+
+    private MetadataImage Image => _kafka.Broker.Image;
+
+    private string Password => $"{{ password: '${{directory:{_home.Path}:password}}' }}";
+
+    public async ValueTask InitializeAsync()
+    {
+        _kafka = await KafkaCluster.StartSecureAsync(new TestUser("ci").May(Client.Administration.AclOperation.All, AclResourceType.Cluster, "kafka-cluster"));
+        await File.WriteAllTextAsync(_home.Combine("password"), "first-secret\n");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _kafka.DisposeAsync();
+        _home.Dispose();
+    }
+
+    [Fact]
+    public async Task A_second_run_changes_nothing_until_the_password_does()
+    {
+        string file = $$"""
+            teams: { shop: { users: [shop], reads: [stock.levels], quota: { producer_byte_rate: 10MB } } }
+            users: { shop: {{Password}} }
+            topics: [{ name: shop.orders, partitions: 2, config: { retention.ms: 30d, min.cleanable.dirty.ratio: 0.50 } }]
+            topicRules: { shop: prefix=shop. retention.ms=1d.. }
+            """;
+        ToolResult plan = await ApplyAsync(file, "--dry-run --output json");
+        Assert.Equal((2, 9), (plan.ExitCode, JsonNode.Parse(plan.Out)!.AsArray().Count));
+        Assert.Contains("--yes", (await ApplyAsync(file, "")).Failed().Error);
+        Assert.DoesNotContain("first-secret", $"{(await ApplyAsync(file)).Succeeded()}");
+        Assert.Equal("2592000000", Image.Configurations.OfTopic("shop.orders")["retention.ms"]);
+
+        MetadataImage before = Image;
+        Assert.Equal("Nothing to change.\n", (await ApplyAsync(file)).Succeeded().Out);
+        Assert.Same(before.Scram, Image.Scram);
+        Assert.Same(before.Configurations, Image.Configurations);
+
+        await File.WriteAllTextAsync(_home.Combine("password"), "second-secret");
+        Assert.StartsWith("change user shop", Assert.Single((await ApplyAsync(file)).Succeeded().Lines));
+        (await ApplyAsync(file, "--dry-run")).Succeeded();
+        (await ApplyAsync(await As(TestUser.Admin).RunAsync("export"), "--dry-run", "export")).Succeeded();
+    }
+
+    [Theory]
+    [InlineData("config: { retention.ms: 1h }")]
+    [InlineData("config: {}")]
+    [InlineData("config: { retention.ms: forever, cleanup.policy: compact }")]
+    [InlineData("config: { retention.ms: forever }, partitions: 2")]
+    [InlineData("delete: true")]
+    public async Task A_loss_needs_its_own_flag(string change)
+    {
+        (await ApplyAsync("topics: [{ name: orders, config: { retention.ms: forever } }]")).Succeeded();
+        await As(TestUser.Admin).RunAsync("produce orders", "a pen\n");
+        string file = $"topics: [{{ name: new }}, {{ name: orders, {change} }}]";
+
+        Assert.Contains("--allow-data-loss", (await ApplyAsync(file)).Failed().Error);
+        Assert.Null(Image.Topics.Find("new"));
+
+        (await ApplyAsync(file, "--yes --allow-data-loss")).Succeeded();
+        (await ApplyAsync(file, "--dry-run")).Succeeded();
+    }
+
+    [Theory]
+    [InlineData("{ name: b, config: { retension.ms: 1 } }", "retension.ms")]
+    [InlineData("{ name: b, replicas: 3 }", "3")]
+    [InlineData("{ name: b, partitions: 9 }\ntopicRules: { small: partitions=..4 }", "The rule 'small'")]
+    public async Task A_mistake_that_only_the_cluster_knows_stops_the_run_before_its_first_change(string topic, string cause)
+    {
+        MetadataImage before = Image;
+        string error = (await ApplyAsync($"topics:\n- name: a\n- {topic}")).Failed().Error;
+
+        Assert.Matches($"kafka.yaml:3: The topic b: .*{cause}", error);
+        Assert.Null(Image.Topics.Find("a"));
+        Assert.Same(before.Configurations, Image.Configurations);
+    }
+
+    [Fact]
+    public async Task A_removed_line_revokes_only_what_no_other_file_declares()
+    {
+        const string Stock = "teams: { stock: { users: [stock] } }";
+        const string Shop = "teams: { shop: { users: [shop], reads: [stock.levels] } }";
+        (await ApplyAsync($"{Shop}\nusers: {{ shop: {Password} }}\nquotas: [{{ user: shop, config: {{ request_percentage: 5 }} }}]", owner: "shop")).Succeeded();
+        await As(TestUser.Admin).RunAsync("acls --add --allow-principal User:guest --operation Read --topic stock.levels --topic other");
+        await _kafka.UntilAsync(async _ => (await AclsOfAsync("guest")).Length == 2, "the ACLs exist");
+
+        (await ApplyAsync(Stock, owner: "stock")).Succeeded();
+        Assert.Equal(["other"], await AclsOfAsync("guest"));
+        Assert.Contains("stock.levels", await AclsOfAsync("shop"));
+        Assert.Contains("The owner shop", (await ApplyAsync($"{Stock}\nquotas: [{{ user: shop, config: {{ request_percentage: 9 }} }}]", owner: "stock")).Failed().Error);
+
+        Assert.Contains("cut off", (await ApplyAsync("topics: []", owner: "shop")).Failed().Error);
+        (await ApplyAsync(Shop.Replace("stock.levels", ""), owner: "shop")).Succeeded();
+        Assert.Equal(["shop.", "shop.", "shop."], await AclsOfAsync("shop"));
+        Assert.DoesNotContain(Image.Scram.Credentials.Keys, static key => key.User == "shop");
+        Assert.Empty(Image.ClientQuotas.Entities);
+
+        (await ApplyAsync("topics: []", "--yes --allow-mass-removal", "shop")).Succeeded();
+        Assert.Empty(await AclsOfAsync("shop"));
+    }
+
+    [Fact]
+    public async Task The_caller_cannot_lock_itself_out()
+    {
+        const string Others = "teams: { shop: { users: [shop] } }";
+        (await ApplyAsync($"{Others}\nacls: [{{ user: ci, cluster: true, operations: [All] }}]", user: "ci")).Succeeded();
+
+        Assert.Contains("from User:ci", (await ApplyAsync(Others, user: "ci")).Failed().Error);
+        Assert.Single(await AclsOfAsync("ci"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task After_any_plan_the_next_one_is_empty_also_if_runs_were_interrupted(int seed)
+    {
+        var random = new Random(seed);
+        for (int round = 1; round <= 12; round++)
+        {
+            using var stop = new CancellationTokenSource(random.Next(60));
+            await File.WriteAllTextAsync(_home.Combine("kafka.yaml"), RandomFile(random, round));
+            await OurTool.RunAsync("apply", OurTool.Words($"{_home.Combine("kafka.yaml")} {Forced} {LoginOf(TestUser.Admin)}"), stop: stop.Token);
+
+            string file = RandomFile(random, round);
+            (await ApplyAsync(file, Forced)).Succeeded();
+            Assert.Equal("Nothing to change.\n", (await ApplyAsync(file, "--dry-run")).Out);
+        }
+
+        (await ApplyAsync("topics: []", Forced)).Succeeded();
+        Assert.Equal(["User:ci"], (await _kafka.Admin.DescribeAclsAsync(new AclFilter())).Select(static acl => acl.Principal));
+        Assert.Empty(Image.ClientQuotas.Entities);
+    }
+
+    [Fact]
+    public async Task The_usage_names_who_wrote_and_what_each_prefix_stores()
+    {
+        await _kafka.CreateTopicAsync("shop.orders", partitions: 3);
+        await As(TestUser.Admin).RunAsync("produce shop.orders", new string('x', 5000));
+
+        JsonNode usage = JsonNode.Parse(await As(TestUser.Admin).RunAsync("usage --output json"))![0]!;
+
+        JsonNode user = Assert.Single(usage["users"]!.AsArray())!;
+        JsonNode prefix = Assert.Single(usage["prefixes"]!.AsArray(), static one => $"{one!["prefix"]}" == "shop.")!;
+        Assert.Equal(("admin", 3), ($"{user["user"]}", (int)prefix["partitions"]!));
+        Assert.InRange((long)user["written"]!, 5000, 6000);
+        Assert.InRange((long)prefix["stored"]!, 5000, 6000);
+    }
+
+    private string RandomFile(Random random, int round)
+    {
+        string[] settings = ["retention.ms: 1h", "cleanup.policy: 'compact, delete'", "preallocate: FALSE", "min.cleanable.dirty.ratio: 1e-1", "segment.bytes: 2MiB"];
+        return $$"""
+            teams: { {{Some(name => $"{name}: {{ users: [{name}], reads: [{Some(static other => $"{other}.*")}], quota: {{ consumer_byte_rate: {random.Next(1, 3)}MB }} }}")}} }
+            users: { {{Some(name => $"{name}: {(random.Next(2) == 0 ? Password : $"{{ mechanisms: [SCRAM-SHA-{256 << random.Next(2)}] }}")}")}} }
+            topics: [{{Some(name => $"{{ name: {name}.t, partitions: {1 + (round / 4)}, config: {{ {string.Join(", ", settings.Where(_ => random.Next(2) == 0))} }} }}")}}]
+            topicRules: { {{Some(name => $"{name}: prefix={name}. partitions=..{random.Next(4, 6)}")}} }
+            acls: [{{Some(name => $"{{ user: {name}, group: g{random.Next(2)}, operations: [Read], deny: {random.Next(2) == 0} }}")}}]
+            quotas: [{{Some(name => $"{{ user: '<default>', clientId: {name}, config: {{ request_percentage: {random.Next(1, 3)}.5 }} }}")}}]
+            """;
+
+        string Some(Func<string, string> entry) => string.Join(", ", "abc".Where(_ => random.Next(3) > 0).Select(name => entry($"{name}")));
+    }
+
+    private async Task<string[]> AclsOfAsync(string user) =>
+        [.. (await _kafka.Admin.DescribeAclsAsync(new AclFilter { Principal = $"User:{user}" })).Select(static acl => acl.ResourceName)];
+
+    private string LoginOf(string user)
+    {
+        string path = _home.Combine($"{user}.properties");
+        File.WriteAllLines(path, _kafka.ClientProperties(user).Select(static pair => $"{pair.Key}={pair.Value.Replace(@"\", @"\\").Replace("\n", @"\n")}"));
+        return $"--command-config {path}";
+    }
+
+    private OnCall As(string user) => new(_kafka.BootstrapServers, LoginOf(user));
+
+    private async Task<ToolResult> ApplyAsync(string text, string flags = "--yes", string owner = "kafka", string user = TestUser.Admin)
+    {
+        await File.WriteAllTextAsync(_home.Combine($"{owner}.yaml"), text);
+        return await As(user).TryAsync($"apply {_home.Combine($"{owner}.yaml")} {flags}");
+    }
+}
