@@ -158,7 +158,7 @@ internal sealed class Declarations(IAdminClient admin, MetadataImage image, Rele
     /// <summary>Setting a password again would close the user's connections.</summary>
     private bool HasPassword(string user, string password)
     {
-        ScramHash hash = ScramHash.Sha512;
+        var hash = ScramHash.Of(DeclaredUser.NameOf(ScramMechanism.Sha512));
         return image.Scram.Credentials.TryGetValue((user, hash.Code), out var stored)
             && stored.StoredKey.Span.SequenceEqual(hash.StoredKey(hash.SaltedPassword(password, stored.Salt.Span, stored.Iterations)));
     }

@@ -65,7 +65,8 @@ internal sealed class YamlValue(string place, string name, object? content)
         }
         catch (Exception failure) when (failure is YamlException or InvalidOperationException)
         {
-            long line = (failure as YamlException)?.Start.Line ?? parser.Current?.Start.Line ?? 1;
+            // The parser places the file's end behind its last line.
+            long line = Math.Min((failure as YamlException)?.Start.Line ?? parser.Current?.Start.Line ?? 1, text.TrimEnd().Count('\n') + 1);
             throw new ToolException($"{path}:{line}: This is not valid YAML, or the file is cut off. {failure.Message}");
         }
 

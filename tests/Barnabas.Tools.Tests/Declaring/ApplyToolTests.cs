@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Images;
+using Barnabas.Network.Serving;
 using Barnabas.Testing;
 using Barnabas.Tools.Tests.Running;
 using Barnabas.Tools.Tests.Status;
@@ -22,7 +24,12 @@ public sealed class ApplyToolTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _kafka = await KafkaCluster.StartSecureAsync(new TestUser("ci").May(Client.Administration.AclOperation.All, AclResourceType.Cluster, "kafka-cluster"));
+        _kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
+        {
+            SecurityProtocol = SecurityProtocol.SaslPlaintext,
+            Users = [new TestUser("ci").May(AclOperation.All, AclResourceType.Cluster, "kafka-cluster")],
+            Configuration = new Dictionary<string, string> { ["log.retention.ms"] = "604800000" },
+        });
         await File.WriteAllTextAsync(_home.Combine("password"), "first-secret\n");
     }
 
