@@ -65,12 +65,15 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
             return Protects(protector, after.Name, "replaced by a copy");
         }
 
-        // A copy gets the limits of its original.
         ApiError breach = CheckDemands(before, after);
-        return !breach.IsFailure && before is { IsCopy: false } && ProtectorOf(after.Name) is { } rule && Keeping.LossOf(before, after) is { } key
-            ? Protects(rule, after.Name, $"given a {key} under which it keeps less")
-            : breach;
+        return breach.IsFailure || before is null ? breach : CheckKeeping(before, after);
     }
+
+    /// <summary>Refuses settings under which a protected topic keeps less. A copy gets the limits of its original.</summary>
+    public ApiError CheckKeeping(TopicShape before, TopicShape after) =>
+        !before.IsCopy && ProtectorOf(after.Name) is { } rule && Keeping.LossOf(before, after) is { } key
+            ? Protects(rule, after.Name, $"given a {key} under which it keeps less")
+            : ApiError.None;
 
     /// <summary>A restore replaces a topic only with one that gets all of its records, and more.</summary>
     public ApiError CheckReplacement(TopicShape replaced, TopicShape successor) =>

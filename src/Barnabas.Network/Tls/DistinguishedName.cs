@@ -34,7 +34,8 @@ internal static partial class DistinguishedName
             + "Check the order of its parts with openssl x509 -noout -subject -nameopt RFC2253."
         : null;
 
-    private static string? Respell(string user)
+    /// <summary>Spells a subject that another tool has printed as brokers do; null if the text is no subject.</summary>
+    public static string? Respell(string user)
     {
         string text = user.StartsWith("subject=", StringComparison.Ordinal) ? user["subject=".Length..].TrimStart() : user;
         var parts = TypedPart().Matches(text is ['/', .. var path] ? path.Replace(",", @"\,").Replace('/', ',') : text);

@@ -2,7 +2,6 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Requests;
-using Barnabas.Network.Tls;
 using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Authorization;
@@ -36,13 +35,6 @@ internal sealed record AuthorizerSettings(HashSet<string> SuperUsers, bool Allow
         if (Array.Find(superUsers, static user => !user.Contains(':') || user.Replace(" ", "").Contains(",User:", StringComparison.Ordinal)) is { } malformed)
         {
             throw new BrokerStartException($"super.users has '{malformed}'. Give each principal its type, and separate them by semicolons: User:admin;User:broker.");
-        }
-
-        // Mapping rules can give a user any name.
-        if (configuration.Listeners.All(listener => configuration.OfListener(listener.Name).Text(TlsConfigs.SslPrincipalMappingRules.Name) == "DEFAULT")
-            && superUsers.Select(static user => DistinguishedName.ErrorOfTyped(user.Split(':', 2)[1])).OfType<string>().FirstOrDefault() is { } error)
-        {
-            throw new BrokerStartException($"super.users has a misspelt subject. {error}");
         }
 
         var early = configuration.Get(ListenersConfigs.EarlyStartListeners);

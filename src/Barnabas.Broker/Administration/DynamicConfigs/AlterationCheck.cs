@@ -7,6 +7,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Wire;
 
@@ -35,6 +36,33 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
             : Check(context, alteration))];
     }
 
+    /// <summary>
+    /// Judges a change of a protected topic by this broker's defaults, which a dedicated controller may not share. The controller
+    /// judges the settings that the topic has both before and afterwards.
+    /// </summary>
+    public static ApiError CheckProtection(MetadataImage image, BrokerConfiguration broker, ConfigAlteration alteration)
+    {
+        TopicRules rules = TopicRules.Of(image);
+        if (rules.ProtectorOf(alteration.Resource.Name) is null || image.Topics.Find(alteration.Resource.Name) is not { } topic)
+        {
+            return ApiError.None;
+        }
+
+        var own = image.Configurations.Of(alteration.Resource);
+        var changed = (alteration.Replaces ? own.Clear() : own)
+            .RemoveRange(alteration.Changes.Where(static change => change.Operation == ConfigOperation.Delete).Select(static change => change.Name))
+            .SetItems(alteration.Changes.Where(static change => change.Operation == ConfigOperation.Set)
+                .Select(static change => KeyValuePair.Create(change.Name, change.Value!)));
+        var defaults = broker.TopicDefaults.Describe(defaultMinInSync: null).ToDictionary(static entry => entry.Name, static entry => entry.Value);
+        TopicShape before = TopicShape.Of(image, topic) with { Defaults = defaults.GetValueOrDefault };
+        TopicShape after = before with { Settings = changed };
+
+        // The whole check names a broken bound first, as the controller would.
+        return Keeping.LossOf(before, after) is { } key && own.ContainsKey(key) != changed.ContainsKey(key) && rules.CheckKeeping(before, after).IsFailure
+            ? rules.CheckChange(before, after)
+            : ApiError.None;
+    }
+
     private static ApiError CheckForm(ConfigAlteration alteration)
     {
         if (alteration.Changes.DistinctBy(static change => change.Name, StringComparer.Ordinal).Count() < alteration.Changes.Count)
@@ -57,6 +85,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         var error = ConfigRights.Check(context, operation, alteration.Resource) is { IsFailure: true } refusal ? refusal : CheckForm(alteration);
         return error.IsFailure ? error : alteration.Resource.Type switch
         {
+            ConfigResourceType.Topic when !IsOfController => CheckProtection(image(), configuration(), alteration),
             ConfigResourceType.Topic or ConfigResourceType.ClientMetrics or ConfigResourceType.Group => ApiError.None,
             ConfigResourceType.Broker when ErrorOfRules(alteration) is { } reason => new(ErrorCode.InvalidRequest, reason),
             ConfigResourceType.Broker when IsOfController => CheckPlugins(alteration),

@@ -2,6 +2,8 @@ using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
+using Barnabas.Network.Tls;
+using Barnabas.Protocol.Java;
 
 namespace Barnabas.Broker.Configuration;
 
@@ -28,6 +30,21 @@ internal static class MisspeltKeys
                 yield return error;
             }
         }
+
+        if (ErrorOfSuperUsers(node) is { } subject)
+        {
+            yield return $"{SecurityConfigs.SuperUsers} has a misspelt subject. {subject}";
+        }
+    }
+
+    /// <summary>Mapping rules can give a user any name. A wrong spelling beside the right one does no harm.</summary>
+    private static string? ErrorOfSuperUsers(BrokerConfiguration node)
+    {
+        string[] users = [.. JavaText.Items(node.TextOf(SecurityConfigs.SuperUsers.Name), ';').Select(static user => user.Split(':', 2)[^1])];
+        return node.AuthorizerClassName is { Length: > 0 }
+            && node.Listeners.All(listener => node.OfListener(listener.Name).Text(TlsConfigs.SslPrincipalMappingRules.Name) == "DEFAULT")
+            ? users.Where(user => !users.Contains(DistinguishedName.Respell(user))).Select(DistinguishedName.ErrorOfTyped).OfType<string>().FirstOrDefault()
+            : null;
     }
 
     /// <summary>The keys with this plain spelling, also under the prefixes of listeners and mechanisms.</summary>
@@ -62,8 +79,12 @@ internal static class MisspeltKeys
         bool CouldUse(ListenerEndpoint listener) => definition.Name.Split('.')[0] switch
         {
             "ssl" => listener.SecurityProtocol.HasTls,
-            "sasl" => listener.SecurityProtocol.HasSasl,
+            "sasl" => listener.SecurityProtocol.HasSasl && (rest == definition.Name || Offers(listener, rest.Split('.')[0])),
             _ => UnknownKeys.IsNear(name, listener.Name, typos: 2),
         };
+
+        bool Offers(ListenerEndpoint listener, string mechanism) =>
+            ConfigValue.ParseList(node.OfListener(listener.Name).Text(SaslConfigs.SaslEnabledMechanisms.Name) ?? "")
+                .Contains(mechanism, StringComparer.OrdinalIgnoreCase);
     }
 }
