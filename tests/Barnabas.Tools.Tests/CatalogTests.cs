@@ -9,7 +9,7 @@ public sealed class CatalogTests
     internal static readonly string[] OnlyOurs =
     [
         "produce", "consume", "profile", "top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "restore",
-        "undo", "revert", "mirror", "kubernetes", "console", "completion", "rules",
+        "undo", "revert", "mirror", "kubernetes", "console", "completion", "rules", "apply", "export", "usage",
     ];
 
     public static TheoryData<string> Names() => [.. CommandCatalog.All().Select(static tool => tool.Name)];

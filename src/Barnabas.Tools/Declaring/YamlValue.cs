@@ -50,6 +50,11 @@ internal sealed class YamlValue(string place, string name, object? content)
             {
                 throw new ToolException($"{path}:{index + 1}: The line is indented with a tab. YAML needs spaces.");
             }
+
+            if (line.Split('#', '"', '\'')[0].Contains('\u00A0', StringComparison.Ordinal))
+            {
+                throw new ToolException($"{path}:{index + 1}: The line has a no-break space (U+00A0). Type an ordinary space instead.");
+            }
         }
 
         var parser = new Parser(new StringReader(text));

@@ -56,7 +56,7 @@ public sealed class ExportTests
     /// <summary>Without ids, placement, and the brokers' own defaults, which are no part of an export.</summary>
     private static async Task<string[]> ListAsync(string tool, string flags, string servers)
     {
-        var result = await ApacheTool.RunAsync("4.4", tool, OurTool.Words($"{flags} --bootstrap-server {servers}"), "");
+        var result = await ApacheTool.RunAsync("4.3", tool, OurTool.Words($"{flags} --bootstrap-server {servers}"), "");
         var lines = result.Succeeded().Lines.Select(static line => Regex.Replace(line, @"TopicId: \S+|Leader: .*|synonyms=.*|Configs: .*", ""));
         Assert.NotEmpty(lines);
         return [.. lines.Order(StringComparer.Ordinal)];

@@ -61,8 +61,8 @@ public sealed class TeamTests
         await RunShopAsync(file);
 
         string shop = site.Admin.Replace("admin.properties", "shop.properties");
-        await RepairSite.RunAsync("consume", $"stock.levels {shop}");
-        Assert.Contains("User:shop", (await OurTool.RunAsync("consume", $"billing.invoices {shop}")).Failed().Error);
+        await RepairSite.RunAsync("consume", $"stock.levels --until end {shop}");
+        Assert.Contains("User:shop", (await OurTool.RunAsync("consume", $"billing.invoices --until end {shop}")).Failed().Error);
         Assert.Equal("Nothing to change.\n", await RepairSite.RunAsync("apply", $"{yaml} {site.Admin}"));
         Assert.Matches(@"(?s)shop +[1-9].*shop\. +[1-9]", await RepairSite.RunAsync("usage", site.Admin));
     }

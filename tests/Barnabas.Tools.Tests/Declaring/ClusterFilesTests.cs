@@ -17,6 +17,7 @@ public sealed class ClusterFilesTests : IDisposable
     [InlineData("topics: []\nacls:\n", 2, "cut off")]
     [InlineData("topics:\n  - { name: a, parti", 2, "cut off")]
     [InlineData("topics:\n\t- name: a", 2, "tab")]
+    [InlineData("topics:\n- name:\u00A0a", 2, "no-break space")]
     [InlineData("topic: []", 1, "did you mean topics")]
     [InlineData("topics: []\ntopics: []", 2, "twice")]
     [InlineData("topics:\n- name: a\n- name: a", 3, "twice")]
