@@ -41,4 +41,7 @@ internal enum CloseCause : byte
 
     /// <summary>The memory budget had no room for a request, or a slow peer held memory that others needed.</summary>
     Memory,
+
+    /// <summary>The connection was beyond a limit of connections, and did not come from another node.</summary>
+    ConnectionLimit,
 }

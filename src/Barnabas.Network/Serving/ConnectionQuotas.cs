@@ -15,7 +15,11 @@ internal sealed class ConnectionQuotas
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, int> _byListener = [];
-    private readonly Dictionary<IPAddress, int> _byAddress = [];
+
+    /// <summary>The nodes' listeners count separately, so that a client on a node's host cannot use up that node's share.</summary>
+    private readonly Dictionary<(IPAddress Address, bool IsForNodes), int> _byAddress = [];
+
+    private readonly IReadOnlyCollection<string> _nodeListeners;
     private SocketServerOptions _options;
     private Dictionary<IPAddress, int> _overrides;
     private Completion? _closed;
@@ -25,6 +29,7 @@ internal sealed class ConnectionQuotas
     {
         _logger = logger;
         _options = options;
+        _nodeListeners = options.Reserve.Listeners;
         _overrides = OverridesOf(options);
         Rates = new(() => Volatile.Read(ref _options).Rates, time);
     }
@@ -32,6 +37,29 @@ internal sealed class ConnectionQuotas
     public ConnectionRates Rates { get; }
 
     public int Total => Volatile.Read(ref _total);
+
+    public ReserveOptions Reserve => Volatile.Read(ref _options).Reserve;
+
+    public bool IsForNodes(ListenerEndpoint listener) => _nodeListeners.Contains(listener.Name);
+
+    /// <summary>Whether the limits of the server and of the listener allow another connection.</summary>
+    public bool HasRoom(ListenerEndpoint listener)
+    {
+        lock (_gate)
+        {
+            return _total < _options.MaxConnections
+                && _byListener.GetValueOrDefault(listener.Name) < _options.MaxConnectionsOfListeners.GetValueOrDefault(listener.Name, int.MaxValue);
+        }
+    }
+
+    /// <summary>Whether an address may have no connection at all.</summary>
+    public bool IsBanned(EndPoint? remote)
+    {
+        lock (_gate)
+        {
+            return AddressOf(remote) is { } address && LimitOf(address) == 0;
+        }
+    }
 
     /// <summary>Changes the limits. Open connections above the new limits stay open.</summary>
     public void Change(SocketServerOptions options)
@@ -52,7 +80,7 @@ internal sealed class ConnectionQuotas
     {
         lock (_gate)
         {
-            if (_total < _options.MaxConnections && _byListener.GetValueOrDefault(listener.Name) < _options.MaxConnectionsOfListeners.GetValueOrDefault(listener.Name, int.MaxValue))
+            if (IsForNodes(listener) || HasRoom(listener))
             {
                 return null;
             }
@@ -69,13 +97,14 @@ internal sealed class ConnectionQuotas
             ofAddress = 0;
             if (AddressOf(remote) is { } address)
             {
-                ref int count = ref CollectionsMarshal.GetValueRefOrAddDefault(_byAddress, address, out _);
+                var key = (address, IsForNodes(listener));
+                ref int count = ref CollectionsMarshal.GetValueRefOrAddDefault(_byAddress, key, out _);
                 ofAddress = count;
-                if (count >= _overrides.GetValueOrDefault(address, _options.MaxConnectionsPerIp))
+                if (count >= LimitOf(address))
                 {
                     if (count == 0)
                     {
-                        _byAddress.Remove(address);
+                        _byAddress.Remove(key);
                     }
 
                     return false;
@@ -94,9 +123,10 @@ internal sealed class ConnectionQuotas
     {
         lock (_gate)
         {
-            if (AddressOf(remote) is { } address && --CollectionsMarshal.GetValueRefOrNullRef(_byAddress, address) == 0)
+            if (AddressOf(remote) is { } address
+                && --CollectionsMarshal.GetValueRefOrNullRef(_byAddress, (address, IsForNodes(listener))) == 0)
             {
-                _byAddress.Remove(address);
+                _byAddress.Remove((address, IsForNodes(listener)));
             }
 
             _byListener[listener.Name]--;
@@ -105,6 +135,8 @@ internal sealed class ConnectionQuotas
 
         WakeAcceptors();
     }
+
+    private int LimitOf(IPAddress address) => _overrides.GetValueOrDefault(address, _options.MaxConnectionsPerIp);
 
     private void WakeAcceptors()
     {

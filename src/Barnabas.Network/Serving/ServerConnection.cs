@@ -32,6 +32,9 @@ internal sealed class ServerConnection
     /// <summary>The maximum time that a refused connection stays open.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a connection beyond its address's limit has to show that it comes from a node.</summary>
+    private static readonly TimeSpan FirstRequestTimeout = TimeSpan.FromSeconds(2);
+
     private readonly SocketServer _server;
     private readonly Threads _threads;
     private readonly Transport _transport;
@@ -49,6 +52,7 @@ internal sealed class ServerConnection
     private int _framesSinceWakeUp;
     private int _isClosed;
     private volatile bool _stopping;
+    private volatile bool _hasSpoken;
 
     /// <summary>The memory of the request that the receive loop has not handed over yet.</summary>
     private RequestMemory? _arriving;
@@ -90,6 +94,12 @@ internal sealed class ServerConnection
 
     public ResponseQueue Responses { get; }
 
+    /// <summary>Whether the connection was accepted into the <see cref="ConnectionReserve"/>.</summary>
+    public bool StartsInReserve { get; init; }
+
+    /// <summary>Whether that happened because of max.connections.per.ip.</summary>
+    public bool ExceedsAddressLimit { get; init; }
+
     public bool IsClosed => Volatile.Read(ref _isClosed) != 0;
 
     /// <summary>Runs until the connection is closed. Never throws.</summary>
@@ -98,6 +108,9 @@ internal sealed class ServerConnection
         using ITimer? loginLimit = Context.Listener.SecurityProtocol == SecurityProtocol.Plaintext
             ? null
             : _server.Time.CreateTimer(static connection => ((ServerConnection)connection!).CloseIfUnauthenticated(), this, _server.Options.LoginTimeout, Timeout.InfiniteTimeSpan);
+        using ITimer? silenceLimit = ExceedsAddressLimit
+            ? _server.Time.CreateTimer(static connection => ((ServerConnection)connection!).CloseIfSilent(), this, FirstRequestTimeout, Timeout.InfiniteTimeSpan)
+            : null;
         try
         {
             if (await AdmitAsync().ConfigureAwait(false))
@@ -259,6 +272,16 @@ internal sealed class ServerConnection
             }
 
             CheckLength(length);
+            if (StartsInReserve && !_hasSpoken)
+            {
+                _hasSpoken = true;
+                if (!await _server.Reserve.AdmitAsync(this, _reader.StagedBody).ConfigureAwait(false))
+                {
+                    CloseForAddress();
+                    return;
+                }
+            }
+
             while (Context.Pause is { IsCompleted: false } pause)
             {
                 BeforeWait();
@@ -407,6 +430,17 @@ internal sealed class ServerConnection
         }
     }
 
+    private void CloseIfSilent()
+    {
+        if (!_hasSpoken)
+        {
+            CloseForAddress();
+        }
+    }
+
+    private void CloseForAddress() =>
+        Close(CloseCause.ConnectionLimit, "its address already has as many connections as max.connections.per.ip allows", null);
+
     private void Process(InboundRequest request)
     {
         Volatile.Write(ref _framesReceived, _framesReceived + 1);
@@ -460,7 +494,7 @@ internal sealed class ServerConnection
             case CloseCause.InvalidFrame:
                 _logger.FrameRefused(Context.Id, Context.Listener.Name, reason);
                 break;
-            case CloseCause.Processor or CloseCause.ConnectionRate or CloseCause.Memory:
+            case CloseCause.Processor or CloseCause.ConnectionRate or CloseCause.Memory or CloseCause.ConnectionLimit:
                 _logger.ConnectionRefused(Context.Id, Context.Listener.Name, reason);
                 break;
             case CloseCause.SendFailed when IsCausedByPeer(exception):

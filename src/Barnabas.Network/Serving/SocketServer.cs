@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Barnabas.Memory;
 using Barnabas.Network.Frames;
 using Barnabas.Network.Transports;
+using Barnabas.Protocol.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Network.Serving;
@@ -24,6 +25,7 @@ internal sealed class SocketServer : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly ConnectionQuotas _quotas;
+    private readonly OnceAMinute _fullWarnings;
     private readonly ConcurrentDictionary<long, ServerConnection> _connections = new();
     private readonly Lock _listening = new();
     private readonly Lazy<Action<Action>> _handshakeThreads;
@@ -45,6 +47,8 @@ internal sealed class SocketServer : IAsyncDisposable
         _time = time;
         _logger = logger;
         _quotas = new ConnectionQuotas(options, time, logger);
+        _fullWarnings = new OnceAMinute(time);
+        Reserve = new ConnectionReserve(_quotas, options.Threads);
         _handshakeThreads = new(() => options.Threads.Pool("tls handshake", static () => Environment.ProcessorCount));
         Pools = new FramePools(Math.Min(memory.Limit / 8, MaxIdleFrameBytes), PoolCount);
         Requests = new RequestBudget(options.QueuedMaxRequests, options.Threads);
@@ -55,7 +59,7 @@ internal sealed class SocketServer : IAsyncDisposable
     public IReadOnlyList<ListenerEndpoint> Endpoints => [.. _acceptors.Select(acceptor => acceptor.Endpoint)];
 
     /// <summary>Number of open connections.</summary>
-    public int ConnectionCount => _quotas.Total;
+    public int ConnectionCount => _quotas.Total + Reserve.Count;
 
     internal SocketServerOptions Options { get; }
 
@@ -68,6 +72,8 @@ internal sealed class SocketServer : IAsyncDisposable
     internal Action<Action> HandshakeThreads => _handshakeThreads.Value;
 
     internal ConnectionRates Rates => _quotas.Rates;
+
+    internal ConnectionReserve Reserve { get; }
 
     internal FramePools Pools { get; }
 
@@ -121,7 +127,11 @@ internal sealed class SocketServer : IAsyncDisposable
     /// </summary>
     public void Serve(ListenerEndpoint listener, Transport transport)
     {
-        if (!_quotas.TryAdd(listener, transport.RemoteEndPoint, out int ofAddress))
+        bool isForNodes = _quotas.IsForNodes(listener) && !_quotas.IsBanned(transport.RemoteEndPoint);
+        bool isFull = isForNodes && !_quotas.HasRoom(listener);
+        int ofAddress = 0;
+        bool isCounted = !isFull && _quotas.TryAdd(listener, transport.RemoteEndPoint, out ofAddress);
+        if (!isCounted && !isForNodes)
         {
             _logger.TooManyConnectionsOfAddress(transport.RemoteEndPoint, listener.Name, (transport.RemoteEndPoint as System.Net.IPEndPoint)?.Address.ToString() ?? "", ofAddress);
             Metrics.Refused();
@@ -132,13 +142,26 @@ internal sealed class SocketServer : IAsyncDisposable
         ServerConnection connection;
         try
         {
-            connection = new(this, Interlocked.Increment(ref _lastIndex), listener, transport, _logger);
+            connection = new(this, Interlocked.Increment(ref _lastIndex), listener, transport, _logger)
+            {
+                StartsInReserve = !isCounted,
+                ExceedsAddressLimit = !isCounted && !isFull,
+            };
         }
         catch
         {
-            _quotas.Remove(listener, transport.RemoteEndPoint);
+            if (isCounted)
+            {
+                _quotas.Remove(listener, transport.RemoteEndPoint);
+            }
+
             transport.Dispose();
             throw;
+        }
+
+        if (!isCounted)
+        {
+            AddToReserve(connection, isFull);
         }
 
         _connections[connection.Index] = connection;
@@ -156,7 +179,11 @@ internal sealed class SocketServer : IAsyncDisposable
     /// Applies the connection limits of <paramref name="options"/>: <c>max.connections</c> of the broker and of each listener, <c>max.connections.per.ip</c>
     /// and its overrides.
     /// </summary>
-    public void ChangeConnectionLimits(SocketServerOptions options) => _quotas.Change(options);
+    public void ChangeConnectionLimits(SocketServerOptions options)
+    {
+        _quotas.Change(options);
+        Reserve.AdmitWaiting();
+    }
 
     /// <summary>
     /// Closes the connections that match <paramref name="isMeant"/> at once, and returns their number. Other connections, and new ones, are not affected.
@@ -282,7 +309,12 @@ internal sealed class SocketServer : IAsyncDisposable
     /// <summary>Called once for each connection when it closes. Frees its slot for another one.</summary>
     internal void Closed(ServerConnection connection, CloseCause cause)
     {
-        _quotas.Remove(connection.Context.Listener, connection.Context.RemoteEndPoint);
+        if (!Reserve.Remove(connection))
+        {
+            _quotas.Remove(connection.Context.Listener, connection.Context.RemoteEndPoint);
+            Reserve.AdmitWaiting();
+        }
+
         Metrics.Closed(cause);
     }
 
@@ -292,6 +324,18 @@ internal sealed class SocketServer : IAsyncDisposable
     internal void Ended(ServerConnection connection) => _connections.TryRemove(connection.Index, out _);
 
     internal void BudgetExhausted() => Interlocked.Increment(ref _budgetWaits);
+
+    private void AddToReserve(ServerConnection connection, bool isFull)
+    {
+        bool servesClients = isFull && !_quotas.Reserve.AreShared;
+        if (isFull && !servesClients && _fullWarnings.TryPass())
+        {
+            _logger.TooManyConnections(connection.Context.Listener.Name, _quotas.Total);
+        }
+
+        Reserve.Add(connection, servesClients)?.Close(
+            CloseCause.ConnectionLimit, "too many connections are beyond max.connections, or the limit of open files", null);
+    }
 
     private void Listen(IAcceptor acceptor)
     {

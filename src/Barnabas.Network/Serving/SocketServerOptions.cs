@@ -4,7 +4,7 @@ using Barnabas.Threading;
 
 namespace Barnabas.Network.Serving;
 
-/// <summary>Limits and sizes of a <see cref="SocketServer"/>. Settings that Kafka also has carry its name and default. Immutable.</summary>
+/// <summary>Limits and sizes of a <see cref="SocketServer"/>. Settings that Kafka also has carry its name. Immutable.</summary>
 internal sealed record SocketServerOptions
 {
     /// <summary>socket.request.max.bytes: a peer that announces a larger frame is disconnected.</summary>
@@ -43,8 +43,8 @@ internal sealed record SocketServerOptions
     /// <summary>socket.receive.buffer.bytes; -1 leaves the size to the system, which adapts it to the connection.</summary>
     public int SocketReceiveBufferBytes { get; init; } = -1;
 
-    /// <summary>socket.listen.backlog.size</summary>
-    public int SocketListenBacklogSize { get; init; } = 50;
+    /// <summary>socket.listen.backlog.size. The system lowers it to its own limit.</summary>
+    public int SocketListenBacklogSize { get; init; } = int.MaxValue;
 
     /// <summary>Unanswered requests of one connection. At this limit, the server stops reading from it.</summary>
     public int MaxInFlightPerConnection { get; init; } = 64;
@@ -82,6 +82,9 @@ internal sealed record SocketServerOptions
 
     /// <summary>The connection creation rate limits.</summary>
     internal ConnectionRateLimits Rates { get; init; } = new();
+
+    /// <summary>Room for the cluster's other nodes beyond the limits of connections.</summary>
+    internal ReserveOptions Reserve { get; init; } = ReserveOptions.None;
 
     /// <summary>Binds a listener.</summary>
     internal Func<ListenerEndpoint, SocketServerOptions, IAcceptor> Bind { get; init; } = Acceptor.Bind;

@@ -14,6 +14,7 @@ internal static partial class OpenFileLimit
     /// <summary>Descriptors reserved for assemblies, event queues, listeners, the metadata log and checkpoints.</summary>
     private const int ReservedDescriptors = 192;
     private const int SmallestShare = 16;
+    private const int MaxNodeReserve = 1024;
 
     /// <summary>The limit of this process, or <see cref="int.MaxValue"/> if there is none.</summary>
     public static int OfProcess { get; } = Read();
@@ -23,6 +24,9 @@ internal static partial class OpenFileLimit
     /// the last ones from the other.
     /// </summary>
     public static int Share { get; } = Math.Max((OfProcess - ReservedDescriptors) / 2, SmallestShare);
+
+    /// <summary>The connections that other nodes can open when clients have used up their share. Partition files leave room for them.</summary>
+    public static int NodeReserve { get; } = Math.Min(Share / 8, MaxNodeReserve);
 
     /// <summary>Returns the same failure with advice on what to do about it.</summary>
     internal static IOException Reached(IOException failure) => new(

@@ -25,13 +25,26 @@ internal static class ListenerLimits
         SocketListenBacklogSize = configuration.SocketListenBacklogSize,
         SocketSendBufferBytes = configuration.SocketSendBufferBytes,
         SocketReceiveBufferBytes = configuration.SocketReceiveBufferBytes,
+        Reserve = ReserveOf(configuration, isOfController: addresses is null),
         Rates = new()
         {
             OfServer = configuration.MaxConnectionCreationRate,
             OfListeners = configuration.ConnectionRatesOfListeners,
-            ExemptListener = configuration.Listeners.Count(listener => !configuration.ControllerListenerNames.Contains(listener.Name)) > 1 ? configuration.InterBrokerListenerName : null,
+            ExemptListener = HasClientListener(configuration) ? configuration.InterBrokerListenerName : null,
             OfAddress = address => addresses?.RateOf(address),
             Window = TimeSpan.FromMilliseconds(Math.Max(1, configuration.QuotaWindowNum - 1) * configuration.QuotaWindowMs),
         },
     };
+
+    private static bool HasClientListener(BrokerConfiguration configuration) =>
+        configuration.Listeners.Count(listener => !configuration.ControllerListenerNames.Contains(listener.Name)) > 1;
+
+    /// <summary>A listener with a limit of its own counts as shared, so that the limit holds for everybody but the nodes.</summary>
+    private static ReserveOptions ReserveOf(BrokerConfiguration configuration, bool isOfController)
+    {
+        string[] listeners = isOfController ? [.. configuration.ControllerListenerNames] : [configuration.InterBrokerListenerName];
+        bool areShared = !(isOfController || HasClientListener(configuration))
+            || listeners.Any(configuration.MaxConnectionsOfListeners.ContainsKey);
+        return new ReserveOptions(OpenFileLimit.NodeReserve, listeners, areShared);
+    }
 }

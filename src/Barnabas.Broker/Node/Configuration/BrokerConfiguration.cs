@@ -98,7 +98,9 @@ public sealed class BrokerConfiguration
     /// <summary>Security protocol by listener name.</summary>
     public IReadOnlyDictionary<string, SecurityProtocol> ListenerSecurityProtocolMap { get; }
 
-    public int SocketListenBacklogSize => Get(ListenersConfigs.SocketListenBacklogSize);
+    /// <summary>Unless the key is set, the largest number, which the system lowers to its own limit.</summary>
+    public int SocketListenBacklogSize =>
+        IsSet(ListenersConfigs.SocketListenBacklogSize) ? Get(ListenersConfigs.SocketListenBacklogSize) : int.MaxValue;
     public int SocketSendBufferBytes => BufferBytes(ListenersConfigs.SocketSendBufferBytes);
     public int SocketReceiveBufferBytes => BufferBytes(ListenersConfigs.SocketReceiveBufferBytes);
     public int SocketRequestMaxBytes => Get(ListenersConfigs.SocketRequestMaxBytes);

@@ -45,7 +45,7 @@ internal static class ListenersConfigs
 
     public static readonly ConfigKey<int> SocketListenBacklogSize =
         Theme.Int("socket.listen.backlog.size", Medium).Default(50).AtLeast(1).ActedOn()
-            .Doc("Connections that may wait to be accepted.");
+            .Doc("Connections that may wait to be accepted. Unless it is set, the system's limit applies.");
 
     public static readonly ConfigKey<int> SocketSendBufferBytes =
         Theme.Int("socket.send.buffer.bytes", High).Default(102_400).ActedOn()
