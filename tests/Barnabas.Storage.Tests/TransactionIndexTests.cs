@@ -57,6 +57,26 @@ public sealed class TransactionIndexTests : IDisposable
     }
 
     [Fact]
+    public void Read_in_a_long_transaction_skips_the_aborts_that_began_later()
+    {
+        for (long first = 10; first < 10 + (40 * Block); first += 2)
+        {
+            _index.Append(new AbortedTransaction(7, first, first + 1, LastStableOffset: 0));
+        }
+
+        Assert.False(_index.Collect(0, 5, []));
+        var longOne = new AbortedTransaction(8, 0, 100 * Block, (100 * Block) + 1);
+        _index.Append(longOne);
+        int reads = 0;
+        _disk.HasRead = _ => reads++;
+        List<AbortedTransaction> found = [];
+
+        Assert.True(_index.Collect(0, 5, found));
+
+        Assert.Equal((longOne, 1), (Assert.Single(found), reads));
+    }
+
+    [Fact]
     public void Entries_that_a_full_disk_keeps_in_memory_are_found()
     {
         Append(from: 0, count: Block + 5);

@@ -4,7 +4,8 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Compaction;
 
 /// <summary>
-/// Decides which segments compaction merges: neighbours that fit into one segment together, judged by their sizes before the compaction. Stateless.
+/// Decides which segments compaction merges: neighbours that fit into one segment together, judged by their sizes before the compaction.
+/// Appends wait for the swap of a group, so its length is limited, and later runs merge the results. Stateless.
 /// </summary>
 internal static class SegmentGroups
 {
@@ -22,7 +23,8 @@ internal static class SegmentGroups
 
             // An empty segment has no offsets to hold. Otherwise one would stay for every 2^31 offsets, and be rewritten in each run.
             if (group.Count > 0
-                && (bytes + segment.Size > config.SegmentBytes
+                && (group.Count == SegmentRenames.MaxSegmentsInStep
+                    || bytes + segment.Size > config.SegmentBytes
                     || indexBytes + largestIndex > config.SegmentIndexBytes
                     || (segment.Size > 0 && !group[0].CanHold(segments[i + 1].BaseOffset - 1))))
             {

@@ -87,10 +87,18 @@ internal sealed record StorageContext
     internal JournalOptions Journal { get; init; } = JournalOptions.Default;
 
     /// <summary>How many partition files are kept open at a time, for all logs together. A broker can have more partitions than that.</summary>
-    public int MaxOpenFiles { get; init; } = OpenFileLimit.Share;
+    public int MaxOpenFiles { get; init; } = OpenFileLimit.Share - OpenFileLimit.NodeReserve;
 
     /// <summary>Returns the current value of <c>producer.id.expiration.ms</c>.</summary>
     public Func<long> ProducerIdExpirationMs { get; init; } = static () => 24 * 3600_000L;
+
+    /// <summary>
+    /// Called between two steps of long work under an append lock. That lock is not fair, so a thread that takes it again at once
+    /// would keep the waiting appends out.
+    /// </summary>
+#pragma warning disable RS0030 // Only real threads can wait for the lock, and a simulation's clock does not move meanwhile.
+    internal Action GiveWay { get; init; } = static () => Thread.Sleep(1);
+#pragma warning restore RS0030
 
     /// <summary>Called when a log gets work that is due at a certain time: a file to delete, a <c>flush.ms</c>, a void note, or a failed flush.</summary>
     internal Action OnTimedWork { get; init; } = static () => { };

@@ -132,10 +132,7 @@ internal static class LogReader
         }
 
         long upperBound = UpperBound(segments, index, records.Position + records.Length, logEndOffset);
-        for (int i = index; i < segments.Count && !segments[i].TransactionIndex.Collect(fetchOffset, upperBound, aborted); i++)
-        {
-        }
-
+        segments.Aborts.Collect(index, fetchOffset, upperBound, aborted);
         return aborted;
     }
 
@@ -156,9 +153,7 @@ internal static class LogReader
             ErrorCode error = log.Guarded(() =>
             {
                 int first = Math.Max(segments.Floor(searchedUpTo), 0);
-                for (int i = first; i < segments.Count && !segments[i].TransactionIndex.Collect(Math.Max(fetchOffset, searchedUpTo), upperBound, found); i++)
-                {
-                }
+                segments.Aborts.Collect(first, Math.Max(fetchOffset, searchedUpTo), upperBound, found);
             });
 
             // The index of a segment that was closed or deleted in the meantime looks empty.

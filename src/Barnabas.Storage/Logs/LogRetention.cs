@@ -168,9 +168,38 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
     public int DeleteOldSegments(long now)
     {
         history.Regain();
-        int deleted = Deleting(() => DeleteExpired(now)) + DeleteUploaded(now);
+        (int expired, string reason) = InSteps(() => Deleting(() => DeleteExpired(now)));
+        if (expired > 0)
+        {
+            state.Context.Report(new LogEvent.DeletedSegments(state.TopicPartition, expired, reason, state.LogStartOffset));
+        }
+
+        (int uploaded, reason) = InSteps(() => DeleteUploaded(now));
+        if (uploaded > 0)
+        {
+            state.Context.Report(new LogEvent.DeletedLocalSegments(state.TopicPartition, uploaded, reason, state.LocalStart));
+        }
+
         writer.PostWork();
-        return deleted;
+        return expired + uploaded;
+    }
+
+    /// <summary>
+    /// Repeats a deletion for as long as it reaches its limit. Each step decides anew, and leaves the log as a whole retention
+    /// check would, so appends and crashes may come in between.
+    /// </summary>
+    private (int Count, string Reason) InSteps(Func<(int Count, string Reason)> delete)
+    {
+        (int Count, string Reason) step = delete();
+        (int Count, string Reason) all = step;
+        while (step.Count >= SegmentRenames.MaxSegmentsInStep)
+        {
+            state.Context.GiveWay();
+            step = delete();
+            all = (all.Count + step.Count, step.Count > 0 ? step.Reason : all.Reason);
+        }
+
+        return all;
     }
 
     /// <summary>Only a log that has been tiered notes its start. That of any other may be outdated after a crash.</summary>
@@ -240,11 +269,11 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         }
     }
 
-    private int DeleteExpired(long now)
+    private (int Count, string Reason) DeleteExpired(long now)
     {
         if (!state.IsWritable)
         {
-            return 0;
+            return (0, "");
         }
 
         int deleted = 0;
@@ -260,10 +289,11 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
                 state.LogStartOffset,
                 state.LogEndOffset,
                 Limit,
-                isFull: state.Phase == LogPhase.Full);
+                isFull: state.Phase == LogPhase.Full,
+                SegmentRenames.MaxSegmentsInStep);
             if (count < state.Segments.Count && IsStuckWithDeletedRecords())
             {
-                count = state.Segments.Count;
+                count = Math.Min(state.Segments.Count, SegmentRenames.MaxSegmentsInStep);
                 reason = "log start offset";
             }
 
@@ -278,12 +308,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             state.Arrivals.RemoveOutdated(now);
             ReportFutureTimestamp(now);
         });
-        if (deleted > 0)
-        {
-            state.Context.Report(new LogEvent.DeletedSegments(state.TopicPartition, deleted, reason, state.LogStartOffset));
-        }
-
-        return deleted;
+        return (deleted, reason);
     }
 
     /// <summary>Deleted records stay in the active segment until an append rolls it, but a full disk takes no appends.</summary>
@@ -291,16 +316,17 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         state.Phase == LogPhase.Full && state.LogStartOffset == state.LogEndOffset && state.Segments.Active.Size > 0;
 
     /// <summary>Applies the local retention. The log start, the epochs and the producers stay.</summary>
-    private int DeleteUploaded(long now)
+    private (int Count, string Reason) DeleteUploaded(long now)
     {
         lock (state.AppendLock)
         {
             if (!state.IsWritable || state.Config is not { Tiering: { IsCopyDisabled: false } tiering, IsProvisional: false })
             {
-                return 0;
+                return (0, "");
             }
 
             int deleted = 0;
+            string reason = "";
             state.Change(() =>
             {
                 state.NoteStart();
@@ -309,12 +335,12 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
                 long uploadedEnd = history.Remote?.CoveredEnd(state.LocalStart, history.Known) ?? state.LocalStart;
                 long limit = Math.Min(Math.Min(uploadedEnd, state.Hold.Limit), Math.Min(state.Sealed, state.HighWatermark));
                 bool isAllCommitted = state.HighWatermark >= state.LogEndOffset;
-                (int count, string reason, bool mustRoll) = SegmentRetention.DeletableLocally(state.Segments, tiering, now, limit, isAllCommitted);
+                (int count, reason, bool mustRoll) = SegmentRetention.DeletableLocally(
+                    state.Segments, tiering, now, limit, isAllCommitted, SegmentRenames.MaxSegmentsInStep);
                 if (count > 0)
                 {
                     state.MoveStartsTo(state.LogStartOffset, Math.Max(state.Segments[count].BaseOffset, state.LocalStart));
                     deleted = Remove(count);
-                    state.Context.Report(new LogEvent.DeletedLocalSegments(state.TopicPartition, deleted, reason, state.LocalStart));
                 }
 
                 // Only closed segments are uploaded, and a quiet partition has no append that would close this one.
@@ -323,7 +349,7 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
                     state.WithReserve(() => writer.RollAt(state.LogEndOffset));
                 }
             });
-            return deleted;
+            return (deleted, reason);
         }
     }
 

@@ -8,6 +8,9 @@ namespace Barnabas.Storage.Segments;
 /// </summary>
 internal sealed class SegmentRenames
 {
+    /// <summary>The most segments that one step of retention or compaction removes, because appends wait for their renames.</summary>
+    public const int MaxSegmentsInStep = 32;
+
     private readonly Stack<(SegmentFile File, string Path)> _done = new();
 
     /// <summary>Renames all files of a segment to end with <paramref name="to"/> instead of <paramref name="from"/>; both may be empty.</summary>

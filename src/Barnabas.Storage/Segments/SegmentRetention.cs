@@ -18,7 +18,8 @@ internal static class SegmentRetention
         long logStartOffset,
         long logEndOffset,
         long highWatermark,
-        bool isFull = false)
+        bool isFull = false,
+        int maxCount = int.MaxValue)
     {
         // While a log is uploaded, its leader decides about the retention of both tiers. A full disk cannot wait for that,
         // because the leader expires only closed and committed segments.
@@ -26,10 +27,10 @@ internal static class SegmentRetention
 
         // Remote records would go with the first segment, and may have later timestamps. The leader expires them first.
         bool hasRemote = config.Tiering is not null && logStartOffset < segments.First.BaseOffset;
-        long excess = TotalSize(segments) - config.RetentionBytes;
+        long excess = config.RetentionBytes < 0 ? 0 : TotalSize(segments) - config.RetentionBytes;
         int count = 0;
         string reason = "";
-        for (; count < segments.Count; count++)
+        for (; count < Math.Min(segments.Count, maxCount); count++)
         {
             LogSegment segment = segments[count];
             bool last = count + 1 == segments.Count;
@@ -60,7 +61,7 @@ internal static class SegmentRetention
     /// reason. Also tells whether the active segment is the next to exceed it, so that it has to be closed and uploaded.
     /// </summary>
     public static (int Count, string Reason, bool MustRoll) DeletableLocally(
-        SegmentSet segments, TieringConfig config, long now, long uploadedEnd, bool isAllCommitted)
+        SegmentSet segments, TieringConfig config, long now, long uploadedEnd, bool isAllCommitted, int maxCount)
     {
         long excess = TotalSize(segments) - config.LocalRetentionBytes;
         string reason = "";
@@ -74,7 +75,7 @@ internal static class SegmentRetention
                 return (count, reason, (tooMuch || tooOld) && segment.Size > 0 && isAllCommitted);
             }
 
-            if (!(tooMuch || tooOld) || segments[count + 1].BaseOffset > uploadedEnd)
+            if (count == maxCount || !(tooMuch || tooOld) || segments[count + 1].BaseOffset > uploadedEnd)
             {
                 return (count, reason, false);
             }

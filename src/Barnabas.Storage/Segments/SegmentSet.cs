@@ -15,6 +15,9 @@ internal sealed class SegmentSet(LogSegment[] segments)
 
     public LogSegment Active => segments[^1];
 
+    /// <summary>Created on first use. A closed segment gets no further aborts for as long as this is the log's set.</summary>
+    public AbortSearch Aborts => field ??= new AbortSearch(segments);
+
     /// <summary>
     /// Returns the index of the segment that contains an offset: the last one whose base offset is not above it.
     /// Returns -1 if the offset is below all segments.

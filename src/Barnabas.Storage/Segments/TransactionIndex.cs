@@ -17,7 +17,7 @@ internal sealed class TransactionIndex(SegmentFile file)
 
     private const int BlockBytes = BlockEntries * EntrySize;
 
-    /// <summary>Its lock also guards <see cref="_highestMarkers"/>.</summary>
+    /// <summary>Its lock also guards what is known about the blocks.</summary>
     private readonly List<byte> _pending = [];
 
     /// <summary>
@@ -26,9 +26,25 @@ internal sealed class TransactionIndex(SegmentFile file)
     /// </summary>
     private List<long>? _highestMarkers;
 
+    /// <summary>The bounds of each of these blocks.</summary>
+    private List<AbortBounds>? _blockBounds;
+
+    private AbortBounds? _bounds;
     private long _length = -1;
 
     public SegmentFile File => file;
+
+    /// <summary>The bounds of all entries, or null until searches have read them all.</summary>
+    public AbortBounds? Bounds
+    {
+        get
+        {
+            lock (_pending)
+            {
+                return _bounds;
+            }
+        }
+    }
 
     /// <summary>The bytes of the entries that are in the file.</summary>
     public long Length
@@ -58,6 +74,7 @@ internal sealed class TransactionIndex(SegmentFile file)
         lock (_pending)
         {
             _pending.AddRange(entry);
+            _bounds = _bounds?.With(AbortBounds.Of(transaction));
         }
 
         try
@@ -88,9 +105,19 @@ internal sealed class TransactionIndex(SegmentFile file)
     /// <summary>Adds the transactions that affect a read of [fetchOffset, upperBound). Returns true if no later segment can contain more of them.</summary>
     public bool Collect(long fetchOffset, long upperBound, List<AbortedTransaction> into)
     {
-        Span<byte> buffer = stackalloc byte[BlockBytes];
-        for (int block = FirstBlockWith(fetchOffset); TryReadBlock(block, buffer, out int length); block++)
+        if (Bounds is { } all && all.Misses(upperBound))
         {
+            return all.Ends(upperBound);
+        }
+
+        Span<byte> buffer = stackalloc byte[BlockBytes];
+        for (int block = FirstBlockWith(fetchOffset); !SkipMisses(ref block, upperBound); block++)
+        {
+            if (!TryReadBlock(block, buffer, out int length))
+            {
+                return false;
+            }
+
             for (int position = 0; position < length; position += EntrySize)
             {
                 AbortedTransaction transaction = Parse(buffer[position..]);
@@ -99,15 +126,14 @@ internal sealed class TransactionIndex(SegmentFile file)
                     into.Add(transaction);
                 }
 
-                // Apache Kafka's followers may note an offset beyond the marker, which overlooks the producer's next transaction.
-                if (Math.Min(transaction.LastStableOffset, transaction.LastOffset + 1) >= upperBound)
+                if (AbortBounds.Of(transaction).Ends(upperBound))
                 {
                     return true;
                 }
             }
         }
 
-        return false;
+        return true;
     }
 
     public AbortedTransaction[] ReadAll()
@@ -138,8 +164,10 @@ internal sealed class TransactionIndex(SegmentFile file)
             if (_highestMarkers is { } markers && markers.Count > keep / BlockEntries)
             {
                 CollectionsMarshal.SetCount(markers, keep / BlockEntries);
+                CollectionsMarshal.SetCount(_blockBounds!, keep / BlockEntries);
             }
 
+            _bounds = null;
             int keptInMemory = (int)Math.Max((keep * EntrySize) - Length, 0);
             _pending.RemoveRange(keptInMemory, _pending.Count - keptInMemory);
             SetLength(Math.Min(keep * EntrySize, Length));
@@ -152,6 +180,8 @@ internal sealed class TransactionIndex(SegmentFile file)
         lock (_pending)
         {
             _highestMarkers = null;
+            _blockBounds = null;
+            _bounds = null;
             _pending.Clear();
             SetLength(keptBytes);
         }
@@ -217,6 +247,24 @@ internal sealed class TransactionIndex(SegmentFile file)
         }
     }
 
+    /// <summary>Passes the known blocks that a read does not need. Returns true if it needs no later one either.</summary>
+    private bool SkipMisses(ref int block, long upperBound)
+    {
+        lock (_pending)
+        {
+            ReadOnlySpan<AbortBounds> known = CollectionsMarshal.AsSpan(_blockBounds);
+            for (; block < known.Length && known[block].Misses(upperBound); block++)
+            {
+                if (known[block].Ends(upperBound))
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
     /// <summary>Returns false after the last block, and if the file has been closed or deleted.</summary>
     private bool TryReadBlock(int block, Span<byte> buffer, out int length)
     {
@@ -227,6 +275,7 @@ internal sealed class TransactionIndex(SegmentFile file)
             long written = Length;
             if (start >= written + _pending.Count)
             {
+                NoteBlock(block, []);
                 return false;
             }
 
@@ -252,25 +301,39 @@ internal sealed class TransactionIndex(SegmentFile file)
             pending = pending[..Math.Min(pending.Length, BlockBytes - inFile)];
             pending.CopyTo(buffer[length..]);
             length += pending.Length;
-            if (length == BlockBytes && block == (_highestMarkers?.Count ?? 0))
-            {
-                NoteHighestMarker(buffer);
-            }
-
+            NoteBlock(block, buffer[..length]);
             return true;
         }
     }
 
-    private void NoteHighestMarker(ReadOnlySpan<byte> block)
+    /// <summary>Remembers what a block has, if all blocks before it are known. Called under the lock.</summary>
+    private void NoteBlock(int block, ReadOnlySpan<byte> entries)
     {
-        _highestMarkers ??= [];
-        long highest = _highestMarkers.Count == 0 ? long.MinValue : _highestMarkers[^1];
-        for (int position = 0; position < block.Length; position += EntrySize)
+        bool isComplete = entries.Length == BlockBytes;
+        bool endsIndex = ((long)block * BlockBytes) + entries.Length == Length + _pending.Count;
+        if (block != (_highestMarkers?.Count ?? 0) || !(isComplete || (endsIndex && _bounds is null)))
         {
-            highest = Math.Max(highest, Parse(block[position..]).LastOffset);
+            return;
         }
 
-        _highestMarkers.Add(highest);
+        long highest = _highestMarkers is [.., long before] ? before : long.MinValue;
+        AbortBounds bounds = AbortBounds.None;
+        for (int position = 0; position < entries.Length; position += EntrySize)
+        {
+            AbortedTransaction transaction = Parse(entries[position..]);
+            highest = Math.Max(highest, transaction.LastOffset);
+            bounds = bounds.With(AbortBounds.Of(transaction));
+        }
+
+        if (isComplete)
+        {
+            (_highestMarkers ??= []).Add(highest);
+            (_blockBounds ??= []).Add(bounds);
+        }
+        else
+        {
+            _bounds = _blockBounds?.Aggregate(bounds, static (sum, one) => sum.With(one)) ?? bounds;
+        }
     }
 
     private void SetLength(long length)

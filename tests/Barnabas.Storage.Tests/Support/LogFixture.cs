@@ -28,6 +28,7 @@ internal sealed class LogFixture : IDisposable
         {
             Disk = disk ?? new WindowsDisk(FileDisk.Instance) { Scanner = new(1), Time = Clock },
             Background = static work => work(),
+            GiveWay = () => BetweenSteps?.Invoke(),
             Logger = Lines,
             RemoteCatalog = new(),
             OnDirectoryFailure = (path, _) => FailedDirectories.Add(path),
@@ -44,6 +45,9 @@ internal sealed class LogFixture : IDisposable
     public PartitionLog Log { get; private set; }
 
     public LogLines Lines { get; } = new();
+
+    /// <inheritdoc cref="StorageContext.GiveWay"/>
+    public Action? BetweenSteps { get; set; }
 
     public List<string> FailedDirectories { get; } = [];
 
