@@ -2,8 +2,7 @@ namespace Barnabas.Broker.Partitions;
 
 /// <summary>
 /// One long poll. It ends when its partitions have received enough bytes, when one of them changes in another way, or when its time is up. Thread-safe; the fetch
-/// request that created it disposes it. The waiting handler continues on the thread that appended, so a record reaches a waiting consumer without a detour
-/// through the thread pool.
+/// request that created it disposes it. The waiting handler continues on the thread that ends it.
 /// </summary>
 internal sealed class FetchWait : IDisposable
 {

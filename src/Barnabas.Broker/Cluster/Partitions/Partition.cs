@@ -24,8 +24,8 @@ internal sealed class Partition
 
     private readonly ReplicationContext _context;
     private readonly Leadership _leadership;
-    private readonly PartitionWatchers _consumers = new();
-    private readonly PartitionWatchers _followers = new();
+    private readonly PartitionWatchers _consumers;
+    private readonly PartitionWatchers _followers;
     private volatile PartitionLog _log;
     private AppendTimes? _appendTimes;
     private int _replicas;
@@ -34,6 +34,8 @@ internal sealed class Partition
     {
         Id = id;
         TopicId = topicId;
+        _consumers = new PartitionWatchers(context.Tasks.Threads);
+        _followers = new PartitionWatchers(context.Tasks.Threads);
         _log = log;
         log.OnStartMovedOrFailed = MakeDue;
         log.Flusher.OnCaughtUp = CommitFlushed;

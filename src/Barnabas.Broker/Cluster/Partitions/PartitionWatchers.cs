@@ -4,12 +4,16 @@ namespace Barnabas.Broker.Partitions;
 
 /// <summary>
 /// The fetches and fetch sessions that watch one partition. Thread-safe, with one short lock, which is taken before that of a <see cref="FetchWatch"/> and is
-/// never held while a long poll continues.
+/// never held while a long poll continues. The first few long polls continue on the thread that appended, which spares them a
+/// detour. The others are spread over all processors, so that the producer's acknowledgement does not wait for them.
 /// </summary>
-internal sealed class PartitionWatchers
+internal sealed class PartitionWatchers(Threads threads)
 {
     /// <summary>Satisfies any long poll.</summary>
     public const long Plenty = int.MaxValue;
+
+    /// <summary>The number of long polls that one thread continues in a row.</summary>
+    internal const int MaxWakeUpsInARow = 8;
 
     private readonly Lock _gate = new();
     private readonly List<PartitionWatch> _watches = [];
@@ -88,9 +92,43 @@ internal sealed class PartitionWatchers
         if (first is not null)
         {
             Wake(first);
-            more?.ForEach(Wake);
+        }
+
+        if (more is not null)
+        {
+            WakeFurther(more);
         }
     }
+
+    private void WakeFurther(List<FetchWait> waits)
+    {
+        int here = Math.Min(waits.Count, MaxWakeUpsInARow - 1);
+        for (int i = 0; i < here; i++)
+        {
+            Wake(waits[i]);
+        }
+
+        if (here < waits.Count)
+        {
+            WakeUps.Run(_ => Offload(waits, here, waits.Count), this);
+        }
+    }
+
+    /// <summary>Each piece of work passes on half of its range, so that the caller pays for only one hand-over.</summary>
+    private void Offload(List<FetchWait> waits, int from, int end) => threads.Post(() =>
+    {
+        while (end - from > MaxWakeUpsInARow)
+        {
+            int middle = (from + end) / 2;
+            Offload(waits, middle, end);
+            end = middle;
+        }
+
+        for (int i = from; i < end; i++)
+        {
+            waits[i].End();
+        }
+    });
 
     private static void Wake(FetchWait wait) => WakeUps.Run(static wait => ((FetchWait)wait).End(), wait);
 
