@@ -25,7 +25,8 @@ internal sealed class FetchSessionCache
     private readonly MemoryBudget _memory;
     private readonly TimeProvider _time;
     private readonly Random _random;
-    private int _ofFollowers;
+    private readonly SessionSlots _ofConsumers = new();
+    private readonly SessionSlots _ofFollowers = new();
 
     internal FetchSessionCache(int slots, MemoryBudget memory, TimeProvider time, Random random)
     {
@@ -86,14 +87,18 @@ internal sealed class FetchSessionCache
     /// <summary>Makes room for the fetcher's next attempt.</summary>
     private void RemoveUnused()
     {
-        List<FetchSession> unused;
+        List<FetchSession> unused = [];
         lock (_lock)
         {
             long now = NowMs();
-            unused = [.. _sessions.Values.Where(session => now - session.LastUsedMs > EvictionMs)];
+            while ((_ofConsumers.FindVictim(smallerThan: 0, now) ?? _ofFollowers.FindVictim(smallerThan: 0, now)) is { } session)
+            {
+                Take(session.Id);
+                unused.Add(session);
+            }
         }
 
-        unused.ForEach(session => Remove(session.Id));
+        unused.ForEach(static session => session.Close());
     }
 
     private FetchSession? TryCreate(
@@ -122,7 +127,7 @@ internal sealed class FetchSessionCache
             }
 
             _sessions[session.Id] = session;
-            _ofFollowers += isFromFollower ? 1 : 0;
+            SlotsOf(isFromFollower).Add(session);
         }
 
         evicted?.Close();
@@ -132,7 +137,7 @@ internal sealed class FetchSessionCache
     private bool TryFindSlot(int newSize, bool isFromFollower, long now, out FetchSession? evicted)
     {
         evicted = null;
-        int taken = isFromFollower ? _ofFollowers : _sessions.Count - _ofFollowers;
+        int taken = SlotsOf(isFromFollower).Count;
         if (taken < _slots)
         {
             return true;
@@ -140,40 +145,17 @@ internal sealed class FetchSessionCache
 
         // Followers get further slots only if all of theirs are in use.
         bool mayGrow = isFromFollower && taken < (long)_slots * FollowerSlotsFactor;
-        evicted = FindVictim(isFromFollower, smallerThan: mayGrow ? 0 : newSize, now) is { } victim ? Take(victim.Id) : null;
+        evicted = SlotsOf(isFromFollower).FindVictim(smallerThan: mayGrow ? 0 : newSize, now) is { } victim ? Take(victim.Id) : null;
         return evicted is not null || mayGrow;
     }
 
-    private FetchSession? FindVictim(bool isFromFollower, int smallerThan, long now)
-    {
-        FetchSession? stalest = null;
-        FetchSession? smallest = null;
-        foreach (var (_, session) in _sessions)
-        {
-            if (session.IsFromFollower != isFromFollower)
-            {
-                continue;
-            }
-
-            if (stalest is null || session.LastUsedMs < stalest.LastUsedMs)
-            {
-                stalest = session;
-            }
-
-            if (now - session.CreatedMs > EvictionMs && session.Count < (smallest?.Count ?? smallerThan))
-            {
-                smallest = session;
-            }
-        }
-
-        return now - stalest?.LastUsedMs > EvictionMs ? stalest : smallest;
-    }
+    private SessionSlots SlotsOf(bool isFromFollower) => isFromFollower ? _ofFollowers : _ofConsumers;
 
     private FetchSession? Take(int id)
     {
-        if (_sessions.TryRemove(id, out var session) && session.IsFromFollower)
+        if (_sessions.TryRemove(id, out var session))
         {
-            _ofFollowers--;
+            SlotsOf(session.IsFromFollower).Remove(id);
         }
 
         return session;
