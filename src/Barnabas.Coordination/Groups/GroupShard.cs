@@ -6,6 +6,7 @@ using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Coordination.Groups.Streams;
 using Barnabas.Coordination.Runtime;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.GroupRecords;
 using Barnabas.Protocol.Messages;
 
@@ -43,6 +44,9 @@ internal sealed class GroupShard : ICoordinatorShard
     internal ShareMembership Shares { get; }
 
     internal StreamsMembership Streams { get; }
+
+    public ErrorCode ErrorIfTooLarge(Decision decision) =>
+        decision.Records is [.., { Key: OffsetCommitKey }] ? ErrorCode.InvalidCommitOffsetSize : ErrorCode.GroupMaxSizeReached;
 
     public void Join(Decision decision, ClientOrigin origin, JoinGroupRequest request, PendingReply<JoinGroupResponse> reply)
     {

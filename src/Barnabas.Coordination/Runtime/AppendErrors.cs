@@ -7,11 +7,11 @@ namespace Barnabas.Coordination.Runtime;
 /// </summary>
 internal static class AppendErrors
 {
-    public static ErrorCode ToClient(ErrorCode error) => error switch
+    public static ErrorCode ToClient(ErrorCode error, ErrorCode ifTooLarge = ErrorCode.UnknownServerError) => error switch
     {
         ErrorCode.UnknownTopicOrPartition or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut => ErrorCode.CoordinatorNotAvailable,
         ErrorCode.NotLeaderOrFollower or ErrorCode.KafkaStorageError => ErrorCode.NotCoordinator,
-        ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidFetchSize => ErrorCode.UnknownServerError,
+        ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidFetchSize => ifTooLarge,
         _ => error,
     };
 }

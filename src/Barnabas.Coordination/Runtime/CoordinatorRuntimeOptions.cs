@@ -1,3 +1,4 @@
+using Barnabas.Memory;
 using Barnabas.Protocol.Records;
 using Barnabas.Threading;
 
@@ -6,6 +7,14 @@ namespace Barnabas.Coordination.Runtime;
 /// <summary>Settings of a <see cref="CoordinatorRuntime{TShard}"/>. Immutable.</summary>
 internal sealed record CoordinatorRuntimeOptions
 {
+    /// <summary>Encoding holds several copies of a batch, and every replica has to decompress it for a load or a compaction.</summary>
+    private const int BatchesPerHeap = 32;
+
+    private const int MaxBytesOnAnyHeap = 256 << 20;
+
+    /// <summary>The size of the largest change before its compression, in bytes.</summary>
+    public long MaxUncompressedBytes { get; init; } = Math.Min(MemoryBudget.HeapOfProcess / BatchesPerHeap, MaxBytesOnAnyHeap);
+
     /// <summary>The number of bytes in each read while a partition is loaded (<c>offsets.load.buffer.size</c>).</summary>
     public int LoadBufferSize { get; init; } = 5 * 1024 * 1024;
 

@@ -1,4 +1,5 @@
 using Barnabas.Coordination.Catalog;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Coordination.Runtime;
 
@@ -26,4 +27,7 @@ internal interface ICoordinatorShard
     void OnTimer(TimerKey timer, Decision decision);
 
     void OnCatalog(CatalogChange change, Decision decision);
+
+    /// <summary>The error for the clients of a decision whose records do not fit into a batch.</summary>
+    ErrorCode ErrorIfTooLarge(Decision decision) => ErrorCode.UnknownServerError;
 }

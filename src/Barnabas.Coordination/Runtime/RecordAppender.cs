@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Coordination.Runtime;
 
 /// <summary>Appends a decision's records to the log as one batch. Owned by a shard's loop.</summary>
-internal sealed class RecordAppender(ICoordinatorLog log, CoordinatorBatchWriter writer, ILogger logger) : IDisposable
+internal sealed class RecordAppender(ICoordinatorShard shard, ICoordinatorLog log, CoordinatorBatchWriter writer, ILogger logger) : IDisposable
 {
     /// <summary>The offset after the last record, whether it was appended here or before the shard was loaded.</summary>
     public long EndOffset { get; private set; }
@@ -19,7 +19,7 @@ internal sealed class RecordAppender(ICoordinatorLog log, CoordinatorBatchWriter
         {
             appended = writer.Write(decision) switch
             {
-                null => new(ErrorCode.MessageTooLarge, -1, $"They exceed {decision.MaxBatchBytes} bytes: raise the topic's max.message.bytes and segment.bytes."),
+                null => new(ErrorCode.MessageTooLarge, -1, TooLarge(decision)),
                 { } marker when decision.Outcome is { EndsEpoch: true } => log.AppendEpochEnd(marker, leaderEpoch),
                 { } batch => log.Append(batch, leaderEpoch),
             };
@@ -37,7 +37,7 @@ internal sealed class RecordAppender(ICoordinatorLog log, CoordinatorBatchWriter
         if (appended.Error != ErrorCode.None)
         {
             CoordinatorLog.AppendFailed(logger, decision.RecordCount, log.Name, appended.Error, appended.Message);
-            return (AppendErrors.ToClient(appended.Error), -1);
+            return (AppendErrors.ToClient(appended.Error, shard.ErrorIfTooLarge(decision)), -1);
         }
 
         EndOffset = appended.BaseOffset + decision.RecordCount;
@@ -45,4 +45,8 @@ internal sealed class RecordAppender(ICoordinatorLog log, CoordinatorBatchWriter
     }
 
     public void Dispose() => writer.Dispose();
+
+    private string TooLarge(Decision decision) =>
+        $"They exceed {decision.MaxBatchBytes} bytes when compressed, or {writer.MaxUncompressedBytes} bytes before that: "
+        + "raise the topic's max.message.bytes and segment.bytes, or give the node more memory.";
 }

@@ -55,7 +55,8 @@ internal sealed class ShardLoop<TShard>
         _latestTopics = latestTopics;
         _topics = latestTopics();
         _mailbox = new(options.RunElsewhere, OnFailure);
-        _appender = new(log, new(codec, options.Compression), logger);
+        var writer = new CoordinatorBatchWriter(codec, options.Compression) { MaxUncompressedBytes = options.MaxUncompressedBytes };
+        _appender = new(shard, log, writer, logger);
         _clock = new(time, () => _mailbox.Post(Tick));
         _replies = new(CommittedOffset, _clock, next => Run(next));
         _early = new(_clock, options.LoadWaitMs);

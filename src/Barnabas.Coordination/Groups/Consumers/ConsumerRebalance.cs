@@ -55,7 +55,7 @@ internal sealed class ConsumerRebalance(
             return group.AssignmentEpoch;
         }
 
-        Step step = refreshes ? RefreshMetadata(decision, group, member, member, needsEpoch: false) : new(group.Epoch, group.SubscriptionType, false);
+        Step step = refreshes ? RefreshMetadata(decision, group, member, member, needsEpoch: false) : new(group.Epoch, null, false);
         return UpdateTarget(decision, group, step, member, member).Epoch;
     }
 
@@ -86,7 +86,7 @@ internal sealed class ConsumerRebalance(
         bool needsEpoch = hasOtherTopics || regex == RegexChange.Resolved || ChangesAssignor(group, old, updated);
         return needsEpoch || group.NeedsMetadataRefresh(decision.NowMs)
             ? RefreshMetadata(decision, group, old, updated, needsEpoch) with { HasOtherSubscription = hasOtherSubscription }
-            : new(group.Epoch, group.SubscriptionType, hasOtherSubscription);
+            : new(group.Epoch, null, hasOtherSubscription);
     }
 
     /// <summary>The first member's choice does not count as a change, because there is no assignment to redo.</summary>
@@ -130,7 +130,7 @@ internal sealed class ConsumerRebalance(
             Targets = group.Targets,
             StaticMembers = group.StaticMembers,
             ResolvedRegexes = group.ResolvedRegexes,
-            SubscriptionType = step.Subscriptions,
+            SubscriptionType = step.Subscriptions ?? group.SubscriptionType,
         };
         builder.Put(updated);
         if (FormerIdOf(group, updated) is { } formerId && formerId != updated.Id)
@@ -192,6 +192,6 @@ internal sealed class ConsumerRebalance(
     private static string? FormerIdOf(ConsumerGroup group, ConsumerMember member) =>
         member.InstanceId is null ? null : group.StaticMembers.GetValueOrDefault(member.InstanceId);
 
-    /// <summary>The state of the group once the member's subscription is applied.</summary>
-    private readonly record struct Step(int Epoch, SubscriptionType Subscriptions, bool HasOtherSubscription);
+    /// <summary>The state of the group once the member's subscription is applied. A null type is unchanged, and costly to find.</summary>
+    private readonly record struct Step(int Epoch, SubscriptionType? Subscriptions, bool HasOtherSubscription);
 }

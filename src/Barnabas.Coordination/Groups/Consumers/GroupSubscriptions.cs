@@ -14,6 +14,7 @@ internal sealed class GroupSubscriptions
     private readonly Dictionary<string, int> _byRegexTopic;
     private readonly Dictionary<string, int> _regexes;
     private readonly Dictionary<string, ResolvedRegularExpression> _resolved;
+    private (long, long)? _lastResolution;
 
     public GroupSubscriptions()
         : this(new(StringComparer.Ordinal), new(StringComparer.Ordinal), new(StringComparer.Ordinal), new(StringComparer.Ordinal))
@@ -36,6 +37,11 @@ internal sealed class GroupSubscriptions
     public IReadOnlyDictionary<string, int> Regexes => _regexes;
 
     public IReadOnlyDictionary<string, ResolvedRegularExpression> Resolved => _resolved;
+
+    /// <summary>The latest time and the oldest version of the resolved expressions; zeros if there are none.</summary>
+    public (long TimestampMs, long Version) LastResolution => _lastResolution ??= _resolved.Count == 0
+        ? (0, 0)
+        : (_resolved.Values.Max(static resolved => resolved.TimestampMs), _resolved.Values.Min(static resolved => resolved.Version));
 
     /// <summary>Every subscribed topic, by name or by a resolved regular expression, without duplicates.</summary>
     public IEnumerable<string> Topics => _byName.Keys.Concat(_byRegexTopic.Keys.Where(topic => !_byName.ContainsKey(topic)));
@@ -88,6 +94,7 @@ internal sealed class GroupSubscriptions
 
     public void RemoveResolved(string regex)
     {
+        _lastResolution = null;
         if (_resolved.Remove(regex, out ResolvedRegularExpression? old))
         {
             foreach (string topic in old.Topics)
@@ -95,6 +102,28 @@ internal sealed class GroupSubscriptions
                 Decrement(_byRegexTopic, topic);
             }
         }
+    }
+
+    /// <summary>Returns <see cref="Regexes"/> after a member's change, without copying the topics.</summary>
+    public IReadOnlyDictionary<string, int> RegexesWith(ConsumerMember old, ConsumerMember updated)
+    {
+        if (old.SubscribedRegex == updated.SubscribedRegex)
+        {
+            return _regexes;
+        }
+
+        Dictionary<string, int> next = new(_regexes, StringComparer.Ordinal);
+        if (updated.HasRegex)
+        {
+            CollectionsMarshal.GetValueRefOrAddDefault(next, updated.SubscribedRegex!, out _)++;
+        }
+
+        if (old.HasRegex)
+        {
+            Decrement(next, old.SubscribedRegex!);
+        }
+
+        return next;
     }
 
     /// <summary>

@@ -55,7 +55,7 @@ internal sealed partial class RegexResolution(GroupTable groups, IGroupConfigura
             return change;
         }
 
-        IReadOnlyDictionary<string, int> regexes = group.Subscriptions.With([old], updated).Regexes;
+        IReadOnlyDictionary<string, int> regexes = group.Subscriptions.RegexesWith(old, updated);
         if (regexes.Count > 0 && IsDue(group, regexes.Count, isNew, decision.NowMs))
         {
             Resolve(decision, group.Id, [.. regexes.Keys], origin.MayDescribe);
@@ -94,9 +94,7 @@ internal sealed partial class RegexResolution(GroupTable groups, IGroupConfigura
             return false;
         }
 
-        (long resolvedMs, long version) = group.ResolvedRegexes.Count == 0
-            ? (0, 0)
-            : (group.ResolvedRegexes.Values.Max(static resolved => resolved.TimestampMs), group.ResolvedRegexes.Values.Min(static resolved => resolved.Version));
+        (long resolvedMs, long version) = group.Subscriptions.LastResolution;
 
         // A timestamp from the future means that the wall clock was set back, which must not suspend the resolution.
         long ageMs = nowMs < resolvedMs ? long.MaxValue : nowMs - resolvedMs;

@@ -24,6 +24,28 @@ public sealed class RegexSubscriptionTests
     }
 
     [Fact]
+    public void An_idle_heartbeat_does_not_copy_the_matching_topics()
+    {
+        _consumers.Bench.ChangeTopics(static topics => Enumerable.Range(0, 1000).Aggregate(topics, static (all, n) => all.With($"many-{n}", 1)));
+        _consumers.JoinByRegex("a", "many-.*");
+        _consumers.Settle();
+        var idle = new ConsumerGroupHeartbeatRequest
+        {
+            GroupId = ConsumerBench.GroupId,
+            MemberId = "a",
+            MemberEpoch = _consumers.Group.Epoch,
+        };
+        _consumers.Send(idle);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        ErrorCode error = _consumers.Send(idle).ErrorCode;
+        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        Assert.Equal((ErrorCode.None, 1000), (error, _consumers.Group.Subscriptions.Topics.Count()));
+        Assert.InRange(allocated, 0, 16 * 1024);
+    }
+
+    [Fact]
     public void A_second_member_with_the_expression_has_its_topics_at_once()
     {
         _consumers.JoinByRegex("a", "foo");
