@@ -62,12 +62,13 @@ internal sealed record Catalog
         }
     }
 
-    /// <summary>The subjects in the prefix's context whose names start with its name, in order.</summary>
-    public IEnumerable<Subject> StartingWith(SubjectName prefix)
+    /// <summary>The subjects in the prefix's context whose names start with its name, in order, optionally from one of them on.</summary>
+    public IEnumerable<Subject> StartingWith(SubjectName prefix, SubjectName? from = null)
     {
+        int first = from is { } name ? Seek(name) : 0;
         foreach (string context in prefix.Context == SubjectName.AnyContext ? Contexts() : [prefix.Context])
         {
-            for (int i = Seek(prefix with { Context = context }); i < Subjects.Count; i++)
+            for (int i = Math.Max(first, Seek(prefix with { Context = context })); i < Subjects.Count; i++)
             {
                 var subject = Subjects[i];
                 if (subject.Name.Context != context || !subject.Name.Name.StartsWith(prefix.Name, StringComparison.Ordinal))

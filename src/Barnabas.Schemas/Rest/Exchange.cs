@@ -16,6 +16,8 @@ internal sealed class Exchange(
     /// <summary>Null if the call cannot be refused for its memory.</summary>
     public CallMemory? Memory { get; init; }
 
+    public required PageMarks Marks { get; init; }
+
     public RegistryState State => state;
 
     public Catalog Catalog => state.Catalog;
@@ -75,12 +77,32 @@ internal sealed class Exchange(
     /// <summary>The subject that a name in the request stands for.</summary>
     public SubjectName Subject(string name) => state.Settings.Resolve(target.Qualify(name));
 
-    /// <summary>The subjects that <c>subjectPrefix</c> selects and the caller may see.</summary>
-    public IEnumerable<Subject> SelectedSubjects(string defaultPrefix)
+    /// <summary>The requested page of the items of the subjects that <c>subjectPrefix</c> selects and the caller may see.</summary>
+    public IEnumerable<T> PageOfSubjects<T>(string defaultPrefix, Func<Subject, IEnumerable<T>> itemsOf, int maxLimit = int.MaxValue)
     {
         var prefix = target.Qualify(target["subjectPrefix"] ?? defaultPrefix);
         prefix = prefix.Context == SubjectName.AnyContext && target.Context is { } context ? prefix with { Context = context } : prefix;
-        return Catalog.StartingWith(prefix).Where(subject => Permissions.MaySee(subject.Name));
+        var page = new PageMarks.Page(access.Rights, target.Listing, target.Offset);
+        long end = page.Offset + target.Limit(maxLimit);
+        var mark = Marks.Take(Catalog, page);
+        long position = mark?.Position ?? 0;
+        foreach (var subject in Catalog.StartingWith(prefix, from: mark?.Subject).Where(subject => Permissions.MaySee(subject.Name)))
+        {
+            long first = position;
+            foreach (var item in itemsOf(subject))
+            {
+                if (position++ >= page.Offset)
+                {
+                    yield return item;
+                }
+
+                if (position == end)
+                {
+                    Marks.Add(Catalog, page with { Offset = end }, new PageMarks.Mark(subject.Name, first));
+                    yield break;
+                }
+            }
+        }
     }
 
     public RegistryDecision Version(SchemaVersion version) => Object(json => WriteVersion(json, version));

@@ -26,6 +26,7 @@ internal sealed class RegistryApi(string clusterId, RegistryMemory? memory = nul
     private const string ApiVersion = "8.0.0";
 
     private readonly SchemaCache _cache = memory?.Cache ?? new SchemaCache();
+    private readonly PageMarks _marks = new();
 
     private delegate RegistryDecision Handler(Exchange call);
 
@@ -79,7 +80,7 @@ internal sealed class RegistryApi(string clusterId, RegistryMemory? memory = nul
         try
         {
             var parser = new SchemaParser(_cache, held);
-            var decision = handler(new Exchange(state, parser, access, target, request.Body, cancellation) { Memory = held });
+            var decision = handler(new Exchange(state, parser, access, target, request.Body, cancellation) { Memory = held, Marks = _marks });
             if (decision.Records.Count == 0)
             {
                 return decision;

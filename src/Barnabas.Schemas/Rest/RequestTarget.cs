@@ -27,6 +27,14 @@ internal sealed class RequestTarget
     /// <summary>The context of that prefix.</summary>
     public string? Context { get; }
 
+    /// <summary>Equal for all pages of one list.</summary>
+    public string Listing => string.Join('&', _query
+        .Where(parameter => parameter.Name is not ("offset" or "limit"))
+        .Select(parameter => $"{Uri.EscapeDataString(parameter.Name)}={Uri.EscapeDataString(parameter.Value)}")
+        .Prepend($"{Context}:{string.Join('/', Path)}"));
+
+    public int Offset => Math.Max(Number("offset") ?? 0, 0);
+
     public string? this[string name] => Array.Find(_query, parameter => parameter.Name == name).Value;
 
     public string[] All(string name) => [.. _query.Where(parameter => parameter.Name == name).Select(parameter => parameter.Value)];
@@ -37,9 +45,11 @@ internal sealed class RequestTarget
         ? throw new RegistryException(RegistryErrorCode.InvalidSubject, "The name of a context must not contain a colon.")
         : SubjectName.Parse(subject, Context ?? SubjectName.DefaultContext);
 
-    /// <summary>Applies <c>offset</c> and <c>limit</c>. A limit that is missing, negative or too high means <paramref name="maxLimit"/>.</summary>
-    public IEnumerable<T> Page<T>(IEnumerable<T> items, int maxLimit = int.MaxValue) =>
-        items.Skip(Number("offset") ?? 0).Take(Number("limit") is > 0 and int limit ? Math.Min(limit, maxLimit) : maxLimit);
+    /// <summary>A limit that is missing, negative or too high means <paramref name="maxLimit"/>.</summary>
+    public int Limit(int maxLimit) => Number("limit") is > 0 and int limit ? Math.Min(limit, maxLimit) : maxLimit;
+
+    /// <summary>Applies <c>offset</c> and <c>limit</c>.</summary>
+    public IEnumerable<T> Page<T>(IEnumerable<T> items) => items.Skip(Offset).Take(Limit(int.MaxValue));
 
     /// <summary>Whether a list shows an item, according to <c>deleted</c> and <c>deletedOnly</c>.</summary>
     public bool Shows(bool isDeleted) => Flag("deletedOnly") ? isDeleted : !isDeleted || Flag("deleted");

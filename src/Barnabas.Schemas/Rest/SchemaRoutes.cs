@@ -11,10 +11,13 @@ internal static class SchemaRoutes
     public static RegistryDecision List(Exchange call)
     {
         bool latestOnly = call.Target.Flag("latestOnly");
-        var versions = call.SelectedSubjects(defaultPrefix: "").SelectMany(subject => latestOnly
-            ? subject.NewestFirst(includeDeleted: true).Where(version => call.Target.Shows(version.Deleted)).Take(1)
-            : subject.Versions.Where(version => call.Target.Shows(version.Deleted)));
-        return call.List(call.Target.Page(versions, MaxListedSchemas), (json, version) =>
+        var page = call.PageOfSubjects(
+            defaultPrefix: "",
+            subject => latestOnly
+                ? subject.NewestFirst(includeDeleted: true).Where(version => call.Target.Shows(version.Deleted)).Take(1)
+                : subject.Versions.Where(version => call.Target.Shows(version.Deleted)),
+            MaxListedSchemas);
+        return call.List(page, (json, version) =>
         {
             json.WriteStartObject();
             call.WriteVersion(json, version);

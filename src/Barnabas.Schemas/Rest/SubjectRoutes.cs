@@ -7,11 +7,8 @@ namespace Barnabas.Schemas.Rest;
 /// <summary>The routes under <c>/subjects</c> and <c>/compatibility</c>, and the list of contexts.</summary>
 internal static class SubjectRoutes
 {
-    public static RegistryDecision List(Exchange call)
-    {
-        var subjects = call.SelectedSubjects(defaultPrefix: ":*:").Where(subject => call.Target.Shows(subject.LiveCount == 0));
-        return call.List(call.Target.Page(subjects.Select(subject => subject.Name.ToString())));
-    }
+    public static RegistryDecision List(Exchange call) => call.List(call.PageOfSubjects<string>(
+        defaultPrefix: ":*:", subject => call.Target.Shows(subject.LiveCount == 0) ? [subject.Name.ToString()] : []));
 
     public static RegistryDecision Contexts(Exchange call)
     {

@@ -11,6 +11,8 @@ internal sealed class RegistryAccess(RequestContext context) : IRegistryAccess
 {
     private const string Name = "SchemaRegistry";
 
+    public object Rights => (context.Connection.PrincipalText, context.Connection.Host, context.Authorizer!.AclsVersion);
+
     public static IRegistryAccess Of(RegistryContext registry, KafkaPrincipal principal, IPAddress client)
     {
         if (registry.Authorizer is null)
