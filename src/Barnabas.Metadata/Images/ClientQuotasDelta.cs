@@ -24,8 +24,10 @@ internal sealed class ClientQuotasDelta(ClientQuotasImage image)
     internal ClientQuotasImage Apply()
     {
         ImmutableDictionary<ClientQuotaEntity, ImmutableSortedDictionary<string, double>>.Builder entities = image.Entities.ToBuilder();
+        ClientQuotaIndex index = image.Index;
         foreach ((ClientQuotaEntity entity, ImmutableSortedDictionary<string, double> values) in _entities)
         {
+            index = index.With(entity, values);
             if (values.IsEmpty)
             {
                 entities.Remove(entity);
@@ -36,6 +38,6 @@ internal sealed class ClientQuotasDelta(ClientQuotasImage image)
             }
         }
 
-        return new ClientQuotasImage(entities.ToImmutable());
+        return new ClientQuotasImage(entities.ToImmutable()) { Index = index };
     }
 }

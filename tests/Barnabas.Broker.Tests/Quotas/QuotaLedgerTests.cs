@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Barnabas.Broker.Quotas;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.MetadataRecords;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Barnabas.Broker.Tests.Quotas;
@@ -48,6 +49,35 @@ public sealed class QuotaLedgerTests
         time.Advance(TimeSpan.FromSeconds(12));
         Assert.Equal(1000, quotas.DelayMs(alice));
         Assert.Equal(0, quotas.DelayMs(alice with { Limit = 10 }));
+    }
+
+    [Fact]
+    public void A_change_and_the_next_look_up_cost_the_same_with_many_users()
+    {
+        var ledger = new QuotaLedger<TokenBucket>(Key, static () => new(1000));
+        ClientQuotasImage image = Changed(Limits([.. Enumerable.Range(0, 5000).Select(static n => ($"user=u{n}", 1.0))]), "u0", null);
+        Assert.Null(ledger.Find(image, "u0", "app"));
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        image = Changed(image, "u1", 2);
+        (Quota?, Quota?) found = (ledger.Find(image, "u1", "app"), ledger.Find(image, "u2", "app"));
+        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        Assert.Equal((new Quota(2, "u1", null), new Quota(1, "u2", null)), found);
+        Assert.InRange(allocated, 0, 32 * 1024);
+    }
+
+    private static ClientQuotasImage Changed(ClientQuotasImage image, string user, double? limit)
+    {
+        var delta = new ClientQuotasDelta(image);
+        delta.Replay(new ClientQuotaRecord
+        {
+            Entity = [new() { EntityType = "user", EntityName = user }],
+            Key = Key,
+            Value = limit ?? 0,
+            Remove = limit is null,
+        });
+        return delta.Apply();
     }
 
     private static ClientQuotasImage Limits(params (string Entity, double Limit)[] limits) => new(limits.ToImmutableDictionary(

@@ -28,7 +28,10 @@ internal sealed class DescribeDelegationTokenHandler(Func<MetadataImage> image, 
         var tokens = image().DelegationTokens.Tokens.Values
             .Where(token => asked?.Overlaps(PartiesOf(token)) != false && IsVisible(context, token))
             .OrderBy(static token => token.IssueTimestamp);
-        return new(new DescribeDelegationTokenResponse { Tokens = [.. tokens.Select(token => Describe(token, context.ApiVersion))] });
+
+        // There may be too many tokens to search them on the thread that serves the connections.
+        return new(context.Offload<DescribeDelegationTokenResponse?>(
+            () => new DescribeDelegationTokenResponse { Tokens = [.. tokens.Select(token => Describe(token, context.ApiVersion))] }));
     }
 
     private static string[] PartiesOf(DelegationTokenRecord token) => [token.Owner, token.Requester, .. token.Renewers];

@@ -27,8 +27,33 @@ internal sealed class DescribeClientQuotasHandler(Func<MetadataImage> image) : A
             return new(Refuse(error));
         }
 
+        // A search through all entities may take too long for the thread that serves the connections.
+        ClientQuotasImage all = image().ClientQuotas;
+        return Narrow(all, request) is { } few
+            ? new(Describe(few, request))
+            : new(context.Offload<DescribeClientQuotasResponse?>(
+                () => Describe(all.Entities.Select(static entry => new EntityQuotas(entry.Key, entry.Value)), request)));
+    }
+
+    /// <summary>The few entities that the filter can match, or null if it may match any.</summary>
+    private static IEnumerable<EntityQuotas>? Narrow(ClientQuotasImage all, DescribeClientQuotasRequest request)
+    {
+        var named = request.Components.FindAll(static asked => asked.MatchType != AnyName);
+        if (named.Count == request.Components.Count && (request.Strict || named is [{ EntityType: ClientQuotaControl.Ip }] or [_, _]))
+        {
+            var entity = new ClientQuotaEntity(named.Select(static asked => KeyValuePair.Create(asked.EntityType, asked.Match)));
+            return all.Entities.TryGetValue(entity, out var values) ? [new EntityQuotas(entity, values)] : [];
+        }
+
+        return named.Find(static asked => asked.EntityType == ClientQuotaControl.User) is { } user
+            ? all.Index.Users.GetValueOrDefault(new QuotaSelector(IsSet: true, user.Match), []).Values
+            : null;
+    }
+
+    private static DescribeClientQuotasResponse Describe(IEnumerable<EntityQuotas> candidates, DescribeClientQuotasRequest request)
+    {
         List<DescribeClientQuotasResponse.EntryData> entries = [];
-        foreach (var (entity, quotas) in image().ClientQuotas.Entities.Where(entry => Matches(entry.Key, request)).OrderBy(static entry => entry.Key))
+        foreach (var (entity, quotas) in candidates.Where(one => Matches(one.Entity, request)).OrderBy(static one => one.Entity))
         {
             entries.Add(new()
             {
@@ -37,7 +62,7 @@ internal sealed class DescribeClientQuotasHandler(Func<MetadataImage> image) : A
             });
         }
 
-        return new(new DescribeClientQuotasResponse { Entries = entries });
+        return new DescribeClientQuotasResponse { Entries = entries };
     }
 
     private static bool Matches(ClientQuotaEntity entity, DescribeClientQuotasRequest request) =>

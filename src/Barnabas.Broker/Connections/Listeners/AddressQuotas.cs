@@ -30,11 +30,11 @@ internal sealed partial class AddressQuotas(Threads threads, ILogger logger) : I
 
     public void OnMetadataChange(MetadataChange change)
     {
-        if (change.Delta.ClientQuotas is not null)
+        if (change.Delta.ClientQuotas?.Changes.Keys.Any(static entity => entity.Parts is [("ip", _)]) == true)
         {
-            Replace([.. change.Image.ClientQuotas.Entities
-                .Where(static entity => entity.Key.Parts is [("ip", _)] && entity.Value.ContainsKey(Key))
-                .Select(static entity => (entity.Key.Parts[0].Value, entity.Value[Key]))]);
+            Replace([.. change.Image.ClientQuotas.Index.Addresses
+                .Where(static address => address.Value.Values.ContainsKey(Key))
+                .Select(static address => (address.Key.Name, address.Value.Values[Key]))]);
         }
     }
 

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Checks;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Publishing;
+using Barnabas.Broker.Requests;
 using Barnabas.Coordination.Groups;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Metadata.Images;
@@ -74,6 +75,15 @@ internal abstract class HostedCoordinator<TShard>(int brokerId, string topic, Pa
     {
         var answers = await Task.WhenAll(Runtime.Partitions.Order().Select(partition => Runtime.AskAsync(partition, request))).ConfigureAwait(false);
         return [.. answers.Where(static answer => answer.Error != ErrorCode.NotCoordinator)];
+    }
+
+    /// <summary>Asks all shards for a client. Idle shards run on the caller's thread, which must not be one that serves connections.</summary>
+    public async Task<IReadOnlyList<CoordinatorAnswer<TResponse>>> AskAllAsync<TResponse>(
+        RequestContext context, Action<TShard, Decision, PendingReply<TResponse>> request)
+        where TResponse : class
+    {
+        var asked = await context.Offload(() => AskAllAsync(request)).ConfigureAwait(false);
+        return await asked.ConfigureAwait(false);
     }
 
     /// <summary>

@@ -17,7 +17,7 @@ internal sealed class ListGroupsHandler(GroupCoordinator groups) : GroupApiHandl
     {
         var list = GroupCoordinator.Copying<ListGroupsResponse>(
             context.Memory, GroupSizes.OfList, (shard, decision, reply) => shard.Administration.List(decision, request, reply));
-        var answers = await groups.AskAllAsync(list).ConfigureAwait(false);
+        var answers = await groups.AskAllAsync(context, list).ConfigureAwait(false);
         var response = new ListGroupsResponse { Groups = new(answers.Sum(static answer => answer.Response?.Groups.Count ?? 0)) };
         foreach (var answer in answers)
         {

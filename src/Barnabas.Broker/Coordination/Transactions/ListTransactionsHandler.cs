@@ -43,7 +43,7 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
                 TransactionState = transaction.Status.ToString(),
             })],
         }));
-        var answers = await coordinator.AskAllAsync(list).ConfigureAwait(false);
+        var answers = await coordinator.AskAllAsync(context, list).ConfigureAwait(false);
         foreach (var answer in answers)
         {
             if (answer.Response is null)

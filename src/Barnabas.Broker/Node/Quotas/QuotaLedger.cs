@@ -17,22 +17,12 @@ internal sealed class QuotaLedger<TUsage>(string key, Func<TUsage> create)
     private const int SweepIntervalMs = 10_000;
 
     private readonly Dictionary<(string? User, string? ClientId), TUsage> _usages = [];
-    private volatile QuotaRules _rules = new(ClientQuotasImage.Empty, key);
     private long _bytes;
     private long _nextSweepMs = long.MinValue;
 
     public Lock Gate { get; } = new();
 
-    public Quota? Find(ClientQuotasImage image, string user, string? clientId)
-    {
-        QuotaRules rules = _rules;
-        if (!ReferenceEquals(rules.Image, image))
-        {
-            _rules = rules = new(image, key);
-        }
-
-        return rules.Find(user, clientId ?? "");
-    }
+    public Quota? Find(ClientQuotasImage image, string user, string? clientId) => QuotaRules.Find(image.Index, key, user, clientId ?? "");
 
     /// <summary>Call it under <see cref="Gate"/>.</summary>
     public TUsage UsageOf(Quota quota, long nowMs)

@@ -2,44 +2,30 @@ using Barnabas.Metadata.Images;
 
 namespace Barnabas.Broker.Quotas;
 
-/// <summary>The limits that are set for one key, such as <c>producer_byte_rate</c>, arranged for finding the most specific one. Immutable.</summary>
-internal sealed class QuotaRules
+/// <summary>Decides which of the quotas applies to a client. Stateless.</summary>
+internal static class QuotaRules
 {
-    private static readonly Selector Default = new(IsSet: true, null);
-    private static readonly Selector Unset = new(IsSet: false, null);
-
-    private readonly Dictionary<(Selector User, Selector Client), double> _limits = [];
-
-    public QuotaRules(ClientQuotasImage image, string key)
-    {
-        Image = image;
-        foreach (var (entity, values) in image.Entities)
-        {
-            if (values.TryGetValue(key, out double limit) && limit > 0)
-            {
-                _limits[(SelectorOf(entity, "user"), SelectorOf(entity, "client-id"))] = limit;
-            }
-        }
-    }
-
-    /// <summary>The metadata that the rules were read from.</summary>
-    public ClientQuotasImage Image { get; }
-
     /// <summary>
-    /// Finds a client's quota. The user takes precedence over the client id, and a name over the default. A default gives each name a quota of its own.
+    /// Finds a client's quota for a key, such as <c>producer_byte_rate</c>. The user takes precedence over the client id, and a name over the default. A
+    /// default gives each name a quota of its own.
     /// </summary>
-    public Quota? Find(string user, string clientId)
+    public static Quota? Find(ClientQuotaIndex index, string key, string user, string clientId)
     {
-        if (_limits.Count == 0)
+        if (index.Users.IsEmpty)
         {
             return null;
         }
 
-        foreach (Selector ofUser in (ReadOnlySpan<Selector>)[new(IsSet: true, user), Default, Unset])
+        foreach (QuotaSelector ofUser in (ReadOnlySpan<QuotaSelector>)[new(IsSet: true, user), QuotaSelector.Default, QuotaSelector.Unset])
         {
-            foreach (Selector ofClient in (ReadOnlySpan<Selector>)[new(IsSet: true, clientId), Default, Unset])
+            if (!index.Users.TryGetValue(ofUser, out var clients))
             {
-                if (_limits.TryGetValue((ofUser, ofClient), out double limit))
+                continue;
+            }
+
+            foreach (QuotaSelector ofClient in (ReadOnlySpan<QuotaSelector>)[new(IsSet: true, clientId), QuotaSelector.Default, QuotaSelector.Unset])
+            {
+                if (clients.TryGetValue(ofClient, out EntityQuotas quotas) && quotas.Values.TryGetValue(key, out double limit) && limit > 0)
                 {
                     return new(limit, ofUser.IsSet ? user : null, ofClient.IsSet ? clientId : null);
                 }
@@ -48,9 +34,4 @@ internal sealed class QuotaRules
 
         return null;
     }
-
-    private static Selector SelectorOf(ClientQuotaEntity entity, string type) =>
-        entity.Parts.Where(part => part.Key == type).Select(static part => new Selector(IsSet: true, part.Value)).FirstOrDefault(Unset);
-
-    private readonly record struct Selector(bool IsSet, string? Name);
 }
