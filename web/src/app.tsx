@@ -7,6 +7,7 @@ import { ProblemCount } from "./cluster/problems";
 import { Why } from "./cluster/why";
 import { Group } from "./groups/group";
 import { Groups } from "./groups/groups";
+import { Actions, forgetResults } from "./page/actions";
 import { call, messageOf } from "./page/api";
 import { type Values } from "./page/forms";
 import { Badge, ClusterBadge, Heading, Notice } from "./page/layout";
@@ -81,12 +82,22 @@ function App() {
         setError("");
         call<Session>(method, "session", credentials)
             .then(remember)
-            .then(setSession, (failure) => setError(messageOf(failure)));
+            .then(
+                (loaded) => {
+                    forgetResults();
+                    setSession(loaded);
+                    setError(loaded.reason ?? "");
+                },
+                (failure) => setError(messageOf(failure)),
+            );
     }
 
     useLayoutEffect(() => {
         addEventListener("hashchange", () => setHash(location.hash));
-        addEventListener("signedout", () => setSession((old) => old && { ...old, user: null, needsLogin: true }));
+        addEventListener("signedout", (event) => {
+            setSession((old) => old && { ...old, user: null, needsLogin: true });
+            setError((event as CustomEvent<string>).detail);
+        });
         ask("GET");
     }, []);
     useEffect(() => addEventListener("keydown", focusSearch), []);
@@ -130,6 +141,7 @@ function App() {
                 </div>
             </header>
             <main>
+                <Actions />
                 {session?.needsLogin ? (
                     <SignIn session={session} error={error} onError={setError} onPassword={(credentials) => ask("POST", credentials)} />
                 ) : (

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Barnabas.Broker.Configuration;
+using Barnabas.Cli.Storage;
 using Barnabas.Protocol.Copying;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
@@ -8,6 +10,8 @@ namespace Barnabas.Cli.Restoring;
 /// <summary>The flags of a revert. A command that does more can replace a flag, to describe it in its own words.</summary>
 internal sealed class RevertFlags
 {
+    private BrokerConfiguration? _node;
+
     public IEnumerable<Option> All =>
         [Config, Container, Since, Until, NearSince.Flag, NearUntil.Flag, UndoTombstones, DryRun, AcceptLoss, Confirmation.Yes, .. Connection.All];
 
@@ -42,9 +46,25 @@ internal sealed class RevertFlags
     {
         Registry = Registry,
         HasDefaults = true,
+        NodeServers = () => AddressOf(_node),
         ClientId = CopyEnvelope.RestoreClientId,
         OnlyReads = static parsed => parsed.CommandResult.Command.Options.Any(flag => flag.Name == "--dry-run" && parsed.Has(flag)),
     };
 
     public Confirmation Confirmation => field ??= new Confirmation(Connection);
+
+    /// <summary>Reads the node's settings. Its listener then becomes the default of <see cref="Connection"/>.</summary>
+    public BrokerConfiguration LoadNode(Invocation run) =>
+        _node = run.Has(Container) ? RestoreTool.OfContainer(run.Get(Config)) : NodeConfiguration.Load(run.Require(Config));
+
+    private static string? AddressOf(BrokerConfiguration? node)
+    {
+        if (node?.Listeners.FirstOrDefault(one => one.Port > 0 && !node.ControllerListenerNames.Contains(one.Name)) is not { } listener)
+        {
+            return null;
+        }
+
+        string host = listener.Host is null or "" or "0.0.0.0" or "::" ? "localhost" : listener.Host;
+        return $"{(host.Contains(':') ? $"[{host}]" : host)}:{listener.Port}";
+    }
 }

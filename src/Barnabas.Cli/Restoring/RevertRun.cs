@@ -1,7 +1,6 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Cli.Restoring.Backups;
-using Barnabas.Cli.Storage;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
@@ -38,9 +37,7 @@ internal sealed class RevertRun(Invocation run, RevertFlags flags, string topicN
             throw new UsageException($"{flags.Since.Name} is later than {flags.Until.Name}.");
         }
 
-        BrokerConfiguration node = run.Has(flags.Container)
-            ? RestoreTool.OfContainer(run.Get(flags.Config))
-            : NodeConfiguration.Load(run.Require(flags.Config));
+        BrokerConfiguration node = flags.LoadNode(run);
         try
         {
             StoreAddress address = RestoreTool.AddressOfRunning(node);

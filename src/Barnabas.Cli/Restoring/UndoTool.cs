@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Barnabas.Broker.Configuration;
 using Barnabas.Cli.Restoring.Backups;
-using Barnabas.Cli.Storage;
 using Barnabas.Client.Administration;
 using Barnabas.Protocol.Records;
 using Barnabas.Storage.Tiering.Layout;
@@ -119,9 +118,7 @@ internal sealed class UndoTool : Tool
     /// <summary>Stops at the first failure. The command can be repeated, because it then has nothing to undo for the earlier names.</summary>
     private async Task<int> RunEachAsync(Invocation run, string[] names, Func<RestoreSite, Task> undo)
     {
-        BrokerConfiguration node = run.Has(Shared.Container)
-            ? RestoreTool.OfContainer(run.Get(Shared.Config))
-            : NodeConfiguration.Load(run.Require(Shared.Config));
+        BrokerConfiguration node = Shared.LoadNode(run);
         var request = new RestoreRequest(node, ClusterId: null)
         {
             From = RestoreTool.BackupOf(run.Get(From)),

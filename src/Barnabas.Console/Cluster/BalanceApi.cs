@@ -2,7 +2,11 @@ using System.Collections.Immutable;
 using System.Net;
 using Barnabas.Client;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Metadata.Images;
+using Barnabas.Operations;
 using Barnabas.Operations.Balancing;
+using Barnabas.Operations.Plans;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
@@ -59,21 +63,46 @@ internal sealed class BalanceApi
         await new ManualMoves(work).RevertAllAsync();
     }
 
-    public static async Task<object> PlanDrainAsync(ApiCall call)
+    public static async Task<object> ListDrainAsync(ApiCall call)
     {
         var drain = new Drain(await BrokerToDrainAsync(call));
         await using var work = call.Session.OpenBalancer(call.Aborted);
-        return drain.Plan(await work.ReadVisibleAsync()).Moves.Select(static move =>
-            new Move(move.Partition.Topic.Name, move.Partition.Index, move.Target, move.Partition.Replicas, move.Bytes));
+        return MovesOf(drain.Plan(await work.ReadVisibleAsync()));
+    }
+
+    public static async Task<Plan> PlanDrainAsync(ApiCall call)
+    {
+        int broker = await BrokerToDrainAsync(call);
+        await using var work = call.Session.OpenBalancer(call.Aborted);
+        var (cluster, _, plan) = await PrepareDrainAsync(work, broker);
+        bool cordons = cluster.IsUp(broker);
+        int others = cluster.Brokers.Values.Count(one => one.Id != broker && (one.Disks is [] || one.Disks.Any(static disk => !disk.IsCordoned)));
+        List<string> warnings = [];
+        if (plan.Refusals.Count > 0)
+        {
+            warnings.Add($"The drain will not finish: {Wording.Count(plan.Refusals.Count, "partition")} cannot leave. {plan.Refusals[0]}.");
+        }
+
+        if (cordons && others < DefaultReplicas.MaxFactor)
+        {
+            warnings.Add($"While the broker is cordoned, a new topic can have at most {Wording.Count(others, "replica")}.");
+        }
+
+        string summary = $"This moves {Wording.Count(plan.Moves.Count, "replica")} ({Wording.Size(plan.Bytes)}) to other brokers.";
+        return new Plan(summary, new Stakes { ["left"] = plan.Refusals.Count })
+        {
+            Warnings = warnings,
+            Refusal = plan.Moves.Count == 0 ? "There is nothing to move." : null,
+            Word = cordons && plan.Refusals.Count > 0 ? "drain" : null,
+            Details = MovesOf(plan),
+        };
     }
 
     public async Task DrainAsync(ApiCall call)
     {
         int broker = await BrokerToDrainAsync(call);
         await using var work = call.Session.OpenBalancer(call.Aborted);
-        ClusterSnapshot cluster = await work.ReadAsync();
-        var drain = Drain.Find(cluster, broker);
-        BalancePlan plan = drain.Plan(cluster);
+        var (cluster, drain, plan) = await PrepareDrainAsync(work, broker);
         var (warning, _) = await drain.PrepareAsync(work, cluster, plan);
         string[] warnings = [.. BalanceText.Few(plan.Notes)];
         await Jobs.StartAsync(call.Session, $"Draining broker {broker}", drain.GoalsIn(cluster), warning is null ? warnings : [warning, .. warnings]);
@@ -91,6 +120,26 @@ internal sealed class BalanceApi
             .ToDictionary(static move => new TopicPartition(move.Topic, move.Partition), static move => move.To?.ToImmutableArray());
         await using var work = call.Session.OpenBalancer(call.Aborted);
         await new ManualMoves(work).ApplyAsync(targets);
+    }
+
+    private static Move[] MovesOf(BalancePlan plan) =>
+        [.. plan.Moves.Select(static move => new Move(move.Partition.Topic.Name, move.Partition.Index, move.Target, move.Partition.Replicas, move.Bytes))];
+
+    private static async Task<(ClusterSnapshot Cluster, Drain Drain, BalancePlan Plan)> PrepareDrainAsync(BalanceWork work, int broker)
+    {
+        try
+        {
+            ClusterSnapshot cluster = await work.ReadAsync();
+            var drain = Drain.Find(cluster, broker);
+            BalancePlan plan = drain.Plan(cluster);
+            await work.RequireRightsAsync(plan);
+            return (cluster, drain, plan);
+        }
+        catch (OperationException refused) when (refused.Message.Contains("AUTHORIZATION_FAILED", StringComparison.Ordinal))
+        {
+            throw new Refusal(
+                $"{refused.Message} A drain needs Alter and AlterConfigs on the cluster, and Describe and AlterConfigs on the topics.");
+        }
     }
 
     /// <summary>The plan leaves out partitions that are moving, so it would show less than the drain does.</summary>

@@ -28,7 +28,7 @@ internal static class ClusterApi
         {
             ["clusterId"] = status.ClusterId,
             ["time"] = status.TimeMs,
-            ["problems"] = status.Problems.Select(Describe),
+            ["problems"] = status.Problems.Select(problem => Describe(problem, call.Session.Options.BootstrapServers)),
             ["unchecked"] = status.Unchecked.ToArray(),
             ["gaps"] = survey.Gaps.Concat(status.Facts.LacksController ? ["Reassignments are unknown until there is a controller."] : []),
             ["partitions"] = status.Topics.Values.Sum(),
@@ -74,7 +74,7 @@ internal static class ClusterApi
         };
     }
 
-    private static Fields Describe(Problem problem) => new()
+    private static Fields Describe(Problem problem, string servers) => new()
     {
         ["code"] = problem.Code,
         ["text"] = problem.Text,
@@ -82,7 +82,7 @@ internal static class ClusterApi
         ["affected"] = problem.Affected,
         ["since"] = problem.SinceMs,
         ["details"] = problem.Details.ToArray(),
-        ["fix"] = problem.Fix,
+        ["fix"] = problem.Fix.Replace("--bootstrap-server HOST:PORT", $"--bootstrap-server {servers}", StringComparison.Ordinal),
     };
 
     private static BrokerRow[] BrokersOf(Survey survey, ClusterStatus status)

@@ -49,6 +49,7 @@ internal static class ProduceApi
         {
             ExportRecord exact = await ExactAsync(call, record, record.CheckSchemas ? import : null, warnings);
             await using var sender = new RecordSender(ProducerOptionsOf(call.Session), import, call.Aborted);
+            call.Action.Commit();
             var place = await sender.SendAsync(exact, partition => RequireLeader(all, partition));
             call.Audit?.Note(Right.WriteTopic, call["topic"], isAllowed: true);
             call.Session.Surveys.Outdate();

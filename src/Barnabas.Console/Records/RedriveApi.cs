@@ -46,9 +46,19 @@ internal sealed class RedriveApi
         var confirmed = await call.ReadAsync<Confirmation>();
         return await InTurnAsync(call, async redrive =>
         {
-            await redrive.RunAsync(confirmed.Ends, confirmed.Target, call.Aborted);
+            bool isStopped = false;
+            call.Action.Done = () => redrive.Copied;
+            try
+            {
+                await redrive.RunAsync(confirmed.Ends, confirmed.Target, call.Aborted);
+            }
+            catch (OperationCanceledException) when (call.Action.IsStopped && redrive.Copied > 0)
+            {
+                isStopped = true;
+            }
+
             call.Session.Surveys.Outdate();
-            return new Fields { ["records"] = redrive.Copied };
+            return new Fields { ["records"] = redrive.Copied, ["isStopped"] = isStopped };
         });
     }
 

@@ -5,6 +5,7 @@ using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Changes;
 using Barnabas.Client.Administration;
 using Barnabas.Memory;
+using Barnabas.Operations.Plans;
 using Barnabas.Operations.Status;
 using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Errors;
@@ -18,6 +19,9 @@ namespace Barnabas.WebConsole.Serving;
 /// <summary>One request to the JSON API, made in a session.</summary>
 internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? node, MemoryBudget budget)
 {
+    private CancellationToken? _aborted;
+    private object? _body;
+
     public Session Session => session;
 
     /// <summary>Null if the console runs by itself, for a cluster elsewhere.</summary>
@@ -40,7 +44,14 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
     /// <summary>Counts the request's parsed schemas, which outlive the pages of a stream.</summary>
     public MemoryLease SchemaMemory => (MemoryLease)(http.Items[nameof(SchemaMemory)] ??= OpenLease());
 
-    public CancellationToken Aborted => http.RequestAborted;
+    /// <summary>Fires when the client disconnects, or stops the action.</summary>
+    public CancellationToken Aborted => _aborted ?? http.RequestAborted;
+
+    /// <summary>Other requests can reach it once <see cref="BeginAction"/> has found its id.</summary>
+    public RunningAction Action { get => field ??= new(); private set; }
+
+    /// <summary>The stakes of the plan that the user has confirmed. Null for a script that sends none.</summary>
+    public Stakes? Shown => Text("shown") is { } json ? JsonSerializer.Deserialize(json, ApiJson.Of<Stakes>(ApiJson.Strict)) : null;
 
     /// <summary>A required parameter. Names travel in the query, since a group may be called "a/b" or "..".</summary>
     public string this[string name] => (string?)http.Request.Query[name] ?? throw new Refusal($"The parameter {name} is missing.");
@@ -55,7 +66,19 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
             ?? throw new Refusal("The body must not be null.");
     }
 
-    public Task<T> ReadAsync<T>() => ReadAsync<T>(http);
+    /// <summary>An action and the check of its plan both read the body.</summary>
+    public async Task<T> ReadAsync<T>() => (T)(_body ??= (await ReadAsync<T>(http))!);
+
+    public void BeginAction()
+    {
+        if (Number("action") is { } id)
+        {
+            Action = session.Actions[id];
+            var either = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, Action.Stopping);
+            http.Response.RegisterForDispose(either);
+            _aborted = either.Token;
+        }
+    }
 
     /// <summary>An optional parameter.</summary>
     public int? Number(string name) => (string?)http.Request.Query[name] is not { } text ? null

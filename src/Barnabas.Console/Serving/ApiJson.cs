@@ -10,6 +10,7 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Offsets;
+using Barnabas.Operations.Plans;
 using Barnabas.Operations.Settings;
 using Barnabas.Schemas.Languages;
 using Barnabas.WebConsole.Access;
@@ -50,6 +51,7 @@ namespace Barnabas.WebConsole.Serving;
 [JsonSerializable(typeof(OffsetReset.Step[]))]
 [JsonSerializable(typeof(PartitionFacts))]
 [JsonSerializable(typeof(PartitionTiers))]
+[JsonSerializable(typeof(Plan))]
 [JsonSerializable(typeof(ProduceApi.NewRecord))]
 [JsonSerializable(typeof(ProviderSignIn.Beginning))]
 [JsonSerializable(typeof(RecordPage))]

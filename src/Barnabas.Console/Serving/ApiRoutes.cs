@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Operations.Plans;
 using Barnabas.WebConsole.Access;
 using Barnabas.WebConsole.Cluster;
 using Barnabas.WebConsole.Groups;
@@ -11,6 +12,8 @@ namespace Barnabas.WebConsole.Serving;
 /// <summary>The routes of the JSON API, and the state that their calls share. Thread-safe.</summary>
 internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDisposable
 {
+    private const string PlanSuffix = "/plan";
+
     private readonly ReadBudget _budget = new(time, isThrottled);
     private readonly RedriveApi _redrives = new();
     private readonly BalanceApi _balancer = new();
@@ -21,17 +24,54 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
     /// <summary>Whether a read-only console serves the route. One that is not named here counts as a change.</summary>
     public static bool OnlyReads(string route) => route.StartsWith("GET ", StringComparison.Ordinal)
         || route.EndsWith("/preview", StringComparison.Ordinal)
+        || route.EndsWith(PlanSuffix, StringComparison.Ordinal)
         || route is "POST /records/search" or "POST /records/latest" or "POST /records/tail" or "POST /subject/check";
 
-    public Task<object> AnswerAsync(string route, ApiCall call) => route switch
+    public async Task<object> AnswerAsync(string route, ApiCall call)
     {
+        if (route.EndsWith(PlanSuffix, StringComparison.Ordinal) && PlannerOf(route[..^PlanSuffix.Length], call) is { } planner)
+        {
+            return await planner();
+        }
+
+        if (OnlyReads(route) || route == "DELETE /action")
+        {
+            return await DispatchAsync(route, call);
+        }
+
+        // A removal checks its plan after it has saved the restore point.
+        bool isRemoval = route is "DELETE /topic" or "DELETE /topic/records";
+        bool commitsItself = isRemoval || route is "POST /records" or "POST /redrive";
+        return await ActionApi.RunAsync(call, isRemoval ? null : PlannerOf(route, call), commitsItself, () => DispatchAsync(route, call));
+    }
+
+    public ValueTask DisposeAsync() => _balancer.Jobs.DisposeAsync();
+
+    /// <summary>Null for a change that has no plan.</summary>
+    private Func<Task<Plan>>? PlannerOf(string route, ApiCall call) => route switch
+    {
+        "DELETE /topic" => () => RemovalApi.PlanAsync(call, keepsTopic: false, time),
+        "DELETE /topic/records" => () => RemovalApi.PlanAsync(call, keepsTopic: true, time),
+        "PUT /topic/config" => () => ConfigApi.PlanTopicAsync(call, time),
+        "PUT /broker/config" => () => ConfigApi.PlanBrokerAsync(call, time),
+        "PUT /group/offsets" => () => OffsetReset.PlanAsync(call, isQueue: false),
+        "PUT /queue/offsets" => () => OffsetReset.PlanAsync(call, isQueue: true),
+        "PUT /users" => () => UserPlan.OfAsync(call),
+        "POST /cluster/drain" => () => BalanceApi.PlanDrainAsync(call),
+        _ => null,
+    };
+
+    private Task<object> DispatchAsync(string route, ApiCall call) => route switch
+    {
+        "GET /action" => ActionApi.DescribeAsync(call, stops: false),
+        "DELETE /action" => ActionApi.DescribeAsync(call, stops: true),
         "GET /topics" => TopicApi.ListAsync(call, time),
         "GET /topics/compacted" => TopicApi.ListCompactedAsync(call),
         "GET /topic" => TopicApi.DescribeAsync(call, time),
         "GET /topic/rules" => TopicApi.RulesAsync(call),
         "POST /topic" => ChangeAsync(call, TopicApi.CreateAsync),
-        "DELETE /topic" => DeleteAsync(call, TopicApi.DeleteAsync(call, time)),
-        "DELETE /topic/records" => DeleteAsync(call, TopicApi.EmptyAsync(call, time)),
+        "DELETE /topic" => DeleteAsync(call, RemovalApi.RunAsync(call, keepsTopic: false, time)),
+        "DELETE /topic/records" => DeleteAsync(call, RemovalApi.RunAsync(call, keepsTopic: true, time)),
         "PUT /topic/partitions" => ChangeAsync(call, TopicApi.GrowAsync),
         "GET /topic/backup" => TopicBackup.DescribeAsync(call, time),
         "GET /topic/config" => ConfigApi.DescribeTopicAsync(call),
@@ -46,11 +86,11 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "GET /groups" => GroupApi.ListAsync(call),
         "GET /group" => GroupApi.DescribeAsync(call, time),
         "DELETE /group" => ChangeAsync(call, GroupApi.DeleteAsync),
-        "POST /group/preview" => OffsetReset.PreviewAsync(call, GroupApi.CommittedAsync),
+        "POST /group/preview" => OffsetReset.PreviewAsync(call, isQueue: false),
         "PUT /group/offsets" => ChangeAsync(call, OffsetReset.ApplyAsync),
         "DELETE /group/offsets" => ChangeAsync(call, GroupApi.DeleteOffsetsAsync),
         "GET /queues" => QueueApi.ListAsync(call),
-        "POST /queue/preview" => OffsetReset.PreviewAsync(call, QueueApi.StartOffsetsAsync),
+        "POST /queue/preview" => OffsetReset.PreviewAsync(call, isQueue: true),
         "PUT /queue/offsets" => ChangeAsync(call, OffsetReset.ApplyToQueueAsync),
         "DELETE /queue/offsets" => ChangeAsync(call, QueueApi.DeleteOffsetsAsync),
         "GET /subjects" => SubjectApi.ListAsync(call),
@@ -75,7 +115,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "GET /cluster/balance" => BalanceApi.PlanAsync(call),
         "POST /cluster/balance" => ChangeAsync(call, BalanceApi.StartAsync),
         "DELETE /cluster/balance" => ChangeAsync(call, _balancer.CancelAsync),
-        "GET /cluster/drain" => BalanceApi.PlanDrainAsync(call),
+        "GET /cluster/drain" => BalanceApi.ListDrainAsync(call),
         "POST /cluster/drain" => ChangeAsync(call, _balancer.DrainAsync),
         "DELETE /cluster/job" => ChangeAsync(call, _balancer.DismissAsync),
         "POST /cluster/moves" => ChangeAsync(call, BalanceApi.MoveAsync),
@@ -85,8 +125,6 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "GET /why" => WhyApi.AskAsync(call, time),
         _ => throw new Refusal($"The API has no {route}.", HttpStatusCode.NotFound),
     };
-
-    public ValueTask DisposeAsync() => _balancer.Jobs.DisposeAsync();
 
     /// <summary>The deletion returns a sentence on how to undo it, or null without a backup.</summary>
     private static async Task<object> DeleteAsync(ApiCall call, Task<string?> deletion)

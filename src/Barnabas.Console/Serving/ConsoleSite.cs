@@ -3,6 +3,7 @@ using System.Text.Json;
 using Barnabas.Client.Errors;
 using Barnabas.Memory;
 using Barnabas.Operations;
+using Barnabas.Operations.Plans;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Sessions;
 using Microsoft.AspNetCore.Http;
@@ -62,7 +63,9 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
         {
             AuditRefusal(http, status);
             http.Response.StatusCode = (int)status;
-            await WriteAsync(http, new Fields { ["error"] = e.Message });
+            await WriteAsync(http, e is PlanChangedException changed
+                ? new Fields { ["error"] = e.Message, ["plan"] = changed.Plan }
+                : new Fields { ["error"] = e.Message });
         }
     }
 
@@ -99,6 +102,12 @@ internal sealed class ConsoleSite(SessionSource sessions, TimeProvider time, boo
             try
             {
                 return await (tail?.NextAsync(call) ?? _routes.AnswerAsync(route, call));
+            }
+            catch (KafkaException e) when (e.Code == ErrorCode.SaslAuthenticationFailed && call.Session is { User: not null, Grant: null })
+            {
+                // The metadata does not hold every password, and another broker may be ahead of this node.
+                call.Session.IsRevoked = static () => true;
+                throw new Refusal(SessionTable.Revoked, HttpStatusCode.Unauthorized);
             }
             catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException or KafkaException && call.Session.HasEnded)
             {

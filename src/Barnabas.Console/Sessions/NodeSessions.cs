@@ -55,6 +55,7 @@ internal sealed class NodeSessions(
         {
             User = session?.User,
             NeedsLogin = session is null,
+            Reason = session is null && http.Request.Method == "GET" && table.IsRevoked(http, listener) ? SessionTable.Revoked : null,
             TakesPasswords = listener.TakesPasswords,
             HasProvider = Provider is not null,
             Node = listener.NodeId,

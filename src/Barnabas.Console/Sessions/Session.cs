@@ -48,6 +48,11 @@ internal sealed class Session : IAsyncDisposable
     /// <summary>Whether a job would stop if the session were closed. A job with a password goes on by itself.</summary>
     public bool IsNeededByJob => Grant is not null && !Job.IsCompleted;
 
+    public ActionTable Actions { get; } = new();
+
+    /// <summary>Whether the password has been changed or deleted. Null while only a broker's refusal could show that.</summary>
+    public Func<bool>? IsRevoked { get; set; }
+
     public BrokerCalls Brokers { get; }
 
     public SurveyCache Surveys { get; }

@@ -7,6 +7,9 @@ internal sealed class SessionStatus
 
     public bool NeedsLogin { get; set; }
 
+    /// <summary>Why the last session has ended, if the user could not expect that.</summary>
+    public string? Reason { get; set; }
+
     public bool TakesPasswords { get; set; }
 
     /// <summary>Whether users can sign in at an identity provider.</summary>

@@ -20,6 +20,7 @@ namespace Barnabas.WebConsole.Sessions;
 internal sealed partial class SessionTable : IAsyncDisposable
 {
     public const int MaxLoginBytes = 8192;
+    public const string Revoked = "Your session has ended, because your password was changed or your user was removed.";
 
     private const int MaxSessions = 64, MaxSessionsPerUser = 8, MaxLoginsAtOnce = 2;
     private const string AnonymousToken = "";
@@ -30,6 +31,9 @@ internal sealed partial class SessionTable : IAsyncDisposable
     private static readonly TimeSpan SweepIntervalWithTokens = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, Session> _sessions = [];
+
+    /// <summary>The cookies of the latest sessions that were closed with their credential, so that their pages can say why.</summary>
+    private readonly Queue<string> _revoked = [];
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _logins = new(MaxLoginsAtOnce);
     private readonly CookieOptions _cookie;
@@ -89,7 +93,17 @@ internal sealed partial class SessionTable : IAsyncDisposable
     }
 
     public Session Require(HttpContext http, ConsoleListener listener) =>
-        Find(http, listener) ?? throw new Refusal("Sign in first.", HttpStatusCode.Unauthorized);
+        Find(http, listener) ?? throw new Refusal(IsRevoked(http, listener) ? Revoked : "Sign in first.", HttpStatusCode.Unauthorized);
+
+    /// <summary>Whether the request's session has ended with its credential.</summary>
+    public bool IsRevoked(HttpContext http, ConsoleListener listener)
+    {
+        lock (_gate)
+        {
+            return http.Request.Cookies[CookieOf(http, listener)] is { } token
+                && (_revoked.Contains(token) || _sessions.GetValueOrDefault(token)?.IsRevoked?.Invoke() == true);
+        }
+    }
 
     public void Prefetch(HttpContext http, ConsoleListener listener) => Find(http, listener)?.Prefetch();
 
@@ -113,7 +127,19 @@ internal sealed partial class SessionTable : IAsyncDisposable
     private bool IsIdle(Session session) => _time.GetElapsedTime(session.LastUsed) > MaxIdle;
 
     private bool IsOver(Session session) =>
-        (session.User is not null && _time.GetElapsedTime(session.Began) > MaxLife) || session.Grant is { HasEnded: true };
+        (session.User is not null && _time.GetElapsedTime(session.Began) > MaxLife)
+        || session.Grant is { HasEnded: true }
+        || session.IsRevoked?.Invoke() == true;
+
+    /// <summary>Compares the keys, as the brokers do for their connections. A new password always has a new salt.</summary>
+    private Func<bool>? RevocationOf(string user, SaslOptions login)
+    {
+        sbyte mechanism = (sbyte)ScramNames.Parse(login.Mechanism);
+        ReadOnlyMemory<byte>? KeyNow() => _node()?.Image.Scram.Credentials.TryGetValue((user, mechanism), out var found) == true
+            ? found.StoredKey
+            : default(ReadOnlyMemory<byte>?);
+        return KeyNow() is { } key ? () => KeyNow() is not { } now || !now.Span.SequenceEqual(key.Span) : null;
+    }
 
     private Session? Find(HttpContext http, ConsoleListener listener)
     {
@@ -180,6 +206,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
                 try
                 {
                     await session.Brokers.ConnectAsync();
+                    session.IsRevoked = RevocationOf(credentials.User, login);
                     AuditLogin(browser, credentials.User, "Password");
                     return session;
                 }
@@ -245,6 +272,14 @@ internal sealed partial class SessionTable : IAsyncDisposable
         {
             ended = [.. _sessions.Where(pair => ends(pair.Value))];
             Array.ForEach(ended, pair => _sessions.Remove(pair.Key));
+            foreach (var (token, _) in ended.Where(static pair => pair.Value.IsRevoked?.Invoke() == true))
+            {
+                _revoked.Enqueue(token);
+                if (_revoked.Count > MaxSessions)
+                {
+                    _revoked.Dequeue();
+                }
+            }
         }
 
         await Task.WhenAll(ended.Select(static pair => pair.Value.DisposeAsync().AsTask()));

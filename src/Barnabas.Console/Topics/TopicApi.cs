@@ -62,6 +62,7 @@ internal static class TopicApi
             ["copy"] = storage?.IsCopy == true ? (await TopicCopies.DescribeAsync(call, survey, [topic], time))[0] : null,
             ["isHeldByRestore"] = storage?.Mirror?.SourceCluster == MirrorSetting.Backup,
             ["retentionReminder"] = await ReminderAsync(call, topic.Name, storage),
+            ["isProtected"] = call.Node is { } node && TopicRules.Of(node.Image).ProtectorOf(topic.Name) is not null,
             ["mayProduce"] = rights.Allow(AclOperation.Write),
             ["mayEmpty"] = rights.Allow(AclOperation.Delete),
 
@@ -113,14 +114,8 @@ internal static class TopicApi
     {
         var wanted = await call.ReadAsync<Creation>();
         var topic = new NewTopic(call["topic"], wanted.Partitions, wanted.Replicas) { Configs = (wanted.Config ?? []).ToImmutableDictionary() };
+        new SettingsChange(ConfigResource.Topic(topic.Name), [.. topic.Configs!]).Check();
         (await call.Admin.CreateTopicsAsync([topic], null, call.Aborted))[topic.Name].EnsureSuccess();
-    }
-
-    public static async Task<string?> DeleteAsync(ApiCall call, TimeProvider time)
-    {
-        LastPoint? point = await LastPoint.SaveAsync(call.Admin, call["topic"], time, call.Aborted);
-        (await call.Admin.DeleteTopicsAsync([call["topic"]], null, call.Aborted)).EnsureSuccess();
-        return point?.AdviceAfterDeletion(flags: "");
     }
 
     public static async Task GrowAsync(ApiCall call)
@@ -134,10 +129,6 @@ internal static class TopicApi
         from storage in await StorageOfAsync(call, (await call.SurveyAsync()).Topics.Select(static topic => topic.Name))
         where storage.Value.CleanupPolicy.Contains("compact")
         select storage.Key;
-
-    /// <summary>Deletes the records up to the high watermark of each partition.</summary>
-    public static async Task<string?> EmptyAsync(ApiCall call, TimeProvider time) =>
-        (await TopicEmptying.RunAsync(call.Admin, call["topic"], time, call.Aborted))?.AdviceAfterEmptying(flags: "");
 
     /// <summary>Only a topic that overrides a limit, and has none, costs a request. If that fails, the page's next refresh tries again.</summary>
     private static async Task<Fields?> ReminderAsync(ApiCall call, string topic, TopicStorage? storage)

@@ -44,6 +44,8 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind MirrorIncomplete = Warning("mirror-incomplete", blocksRestarts: false);
     public static readonly ProblemKind MirrorStale = Warning("mirror-stale", blocksRestarts: false);
     public static readonly ProblemKind RetentionPaused = Warning("retention-paused", blocksRestarts: false);
+    public static readonly ProblemKind BrokersCordoned = Warning("brokers-cordoned", blocksRestarts: false);
+    public static readonly ProblemKind BalancingUnfinished = Warning("balancing-unfinished", blocksRestarts: false);
     public static readonly ProblemKind CertificateExpiring = Warning("certificate-expiring", blocksRestarts: false);
     public static readonly ProblemKind RulesNotEnforced = Warning("rules-not-enforced", blocksRestarts: false);
     public static readonly ProblemKind DeclarationsNotApplied = Warning("declarations-not-applied", blocksRestarts: false);

@@ -10,6 +10,8 @@ namespace Barnabas.Operations.Offsets;
 /// <summary>Plans and commits new offsets of a group, for the tools and the console. Thread-safe.</summary>
 internal sealed class GroupSeek(IAdminClient admin, ListOffsetsOptions options, CancellationToken cancellation)
 {
+    private const int LagReads = 3;
+
     private readonly OffsetLookup _offsets = new(admin, options, cancellation);
 
     /// <exception cref="KafkaException">A leader does not respond, or there is no offset to shift.</exception>
@@ -41,6 +43,39 @@ internal sealed class GroupSeek(IAdminClient admin, ListOffsetsOptions options, 
             _ => throw new KafkaException(
                 ErrorCode.InvalidRequest, $"Cannot shift offset for partition {id} since there is no current committed offset"),
         };
+    }
+
+    /// <summary>What it would mean now to commit these offsets.</summary>
+    public async Task<SeekStep[]> ReviewAsync(string group, bool isQueue, Dictionary<TopicPartition, long> offsets)
+    {
+        TopicPartition[] partitions = [.. offsets.Keys];
+        var committed = isQueue ? [] : await _offsets.CommittedAsync(group).ConfigureAwait(false);
+        var steps = await PlanAsync(
+            partitions,
+            id => new SeekTarget(SeekTarget.Kind.Offset, offsets[id]),
+            committed.ToDictionary(static pair => pair.Key, static long? (pair) => pair.Value)).ConfigureAwait(false);
+        return isQueue ? await OfQueueAsync(group, steps).ConfigureAwait(false) : steps;
+    }
+
+    /// <summary>Adds a queue's start offsets, and the records that it has settled after them.</summary>
+    public async Task<SeekStep[]> OfQueueAsync(string group, SeekStep[] steps)
+    {
+        // Brokers report only the lag. A record that arrives between the two calls lowers the result, so the highest counts.
+        TopicPartition[] partitions = Array.ConvertAll(steps, static step => step.Partition);
+        for (int read = 0; read < LagReads; read++)
+        {
+            var ends = await _offsets.FindAsync(partitions, OffsetSpec.Latest).ConfigureAwait(false);
+            var queue = (await admin.ListShareGroupOffsetsAsync(group, null, null, cancellation).ConfigureAwait(false)).EnsureSuccess();
+            steps = Array.ConvertAll(steps, step => queue.GetValueOrDefault(step.Partition) is not { } state ? step : step with
+            {
+                From = state.StartOffset,
+                Settled = ends[step.Partition] - Math.Max(state.StartOffset, step.Start) - state.Lag is { } settled
+                    ? Math.Max(settled, step.Settled ?? 0)
+                    : null,
+            });
+        }
+
+        return steps;
     }
 
     /// <exception cref="KafkaException">With NON_EMPTY_GROUP if the group has members.</exception>

@@ -47,7 +47,7 @@ internal sealed class LossEstimate(AdminClient admin, TimeProvider time, Cancell
         long? LossIn(TopicPartition id)
         {
             long records = ends[id] - starts[id];
-            if (records == 0 || young[id] < 0 || (sizes is not null && after.MaxBytes == 0) || (after.IsCompacted && !before.IsCompacted))
+            if (records == 0 || young[id] < 0 || (sizes is not null && after.MaxBytes == 0) || after.CompactsMoreThan(before))
             {
                 return records;
             }

@@ -11,6 +11,7 @@ namespace Barnabas.Operations.Settings;
 internal sealed record Retention(long MaxAgeMs, long MaxBytes, bool IsCompacted, bool IsTiered)
 {
     public const string Time = "retention.ms", Size = "retention.bytes", Policy = "cleanup.policy", Tiering = "remote.storage.enable";
+    public const string CompactionLag = "min.compaction.lag.ms", TombstoneTime = "delete.retention.ms";
 
     private static readonly (long, string, string)[] Durations =
     [
@@ -23,11 +24,25 @@ internal sealed record Retention(long MaxAgeMs, long MaxBytes, bool IsCompacted,
 
     public static IReadOnlyList<string> Keys { get; } = [Time, Size, Policy, Tiering];
 
+    /// <summary>Also the keys that decide how soon compaction removes a record.</summary>
+    public static IReadOnlyList<string> AllKeys { get; } = [.. Keys, CompactionLag, TombstoneTime];
+
+    /// <summary>How long compaction spares an outdated value, and a tombstone. Both are 0 without compaction.</summary>
+    public (long ValuesMs, long TombstonesMs) Grace { get; init; }
+
+    /// <summary>The brokers' setting that is the default of a topic's key.</summary>
+    public static string BrokerKeyOf(string key) => key is CompactionLag or TombstoneTime ? $"log.cleaner.{key}" : $"log.{key}";
+
     /// <summary>Reads a topic's keys. A value that is unknown counts as the one that keeps least.</summary>
     public static Retention Of(Func<string, string?> valueOf)
     {
         string[] policy = valueOf(Policy)?.Split(',', StringSplitOptions.TrimEntries) ?? ["compact", "delete"];
-        return new(LimitOf(Time), LimitOf(Size), policy.Contains("compact"), bool.TryParse(valueOf(Tiering), out bool isTiered) && isTiered);
+        return new(LimitOf(Time), LimitOf(Size), policy.Contains("compact"), bool.TryParse(valueOf(Tiering), out bool isTiered) && isTiered)
+        {
+            Grace = policy.Contains("compact") ? (GraceOf(CompactionLag), GraceOf(TombstoneTime)) : default,
+        };
+
+        long GraceOf(string key) => long.TryParse(valueOf(key), CultureInfo.InvariantCulture, out long ms) ? Math.Max(ms, 0) : 0;
 
         long LimitOf(string key)
         {
@@ -58,7 +73,10 @@ internal sealed record Retention(long MaxAgeMs, long MaxBytes, bool IsCompacted,
     }
 
     public bool KeepsLessThan(Retention other) =>
-        MaxAgeMs < other.MaxAgeMs || MaxBytes < other.MaxBytes || (IsCompacted && !other.IsCompacted) || (!IsTiered && other.IsTiered);
+        MaxAgeMs < other.MaxAgeMs || MaxBytes < other.MaxBytes || CompactsMoreThan(other) || (!IsTiered && other.IsTiered);
+
+    public bool CompactsMoreThan(Retention other) =>
+        IsCompacted && (!other.IsCompacted || Grace.ValuesMs < other.Grace.ValuesMs || Grace.TombstonesMs < other.Grace.TombstonesMs);
 
     private static string Amount(long amount, (long Size, string One, string Several)[] units)
     {

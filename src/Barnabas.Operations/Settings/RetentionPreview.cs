@@ -14,7 +14,6 @@ internal sealed record Stake(bool KeepsLess, int Topics, long? Records)
 /// <summary>Says whether a change of settings keeps less data, and how many records are at stake. Thread-safe.</summary>
 internal sealed class RetentionPreview(AdminClient admin, TimeProvider time, CancellationToken cancellation)
 {
-    private const string BrokerPrefix = "log.";
     private const int TopicsPerRequest = 250;
 
     private readonly LossEstimate _loss = new(admin, time, cancellation);
@@ -23,11 +22,12 @@ internal sealed class RetentionPreview(AdminClient admin, TimeProvider time, Can
     /// <exception cref="OperationException">A limit is not a number.</exception>
     public Task<Stake> OfAsync(SettingsChange change)
     {
+        change.Check();
         var values = change.Values.DistinctBy(static pair => pair.Key).ToDictionary();
         return change.Resource.Type switch
         {
-            ConfigResourceType.Topic when Retention.Keys.Any(values.ContainsKey) => OfTopicAsync(change.Resource, values),
-            ConfigResourceType.Broker when Retention.Keys.Any(key => values.ContainsKey(BrokerPrefix + key)) =>
+            ConfigResourceType.Topic when Retention.AllKeys.Any(values.ContainsKey) => OfTopicAsync(change.Resource, values),
+            ConfigResourceType.Broker when Retention.AllKeys.Select(Retention.BrokerKeyOf).Any(values.ContainsKey) =>
                 OfBrokerAsync(change.Resource, values),
             _ => Task.FromResult(Stake.None),
         };
@@ -56,7 +56,7 @@ internal sealed class RetentionPreview(AdminClient admin, TimeProvider time, Can
         // If the present value is unknown, any limit may keep less.
         string Before(string key) => DefaultOf(broker, key, level) ?? (key == Retention.Policy ? "delete" : "-1");
         string? After(string key) =>
-            changes.TryGetValue(BrokerPrefix + key, out string? value) ? value ?? DefaultOf(broker, key, level + 1) : Before(key);
+            changes.TryGetValue(Retention.BrokerKeyOf(key), out string? value) ? value ?? DefaultOf(broker, key, level + 1) : Before(key);
 
         List<(string Topic, Retention Before, Retention After)> all = [];
         var topics = await admin.ListTopicsAsync(new ListTopicsOptions { ListInternal = true }, cancellation).ConfigureAwait(false);
@@ -89,7 +89,7 @@ internal sealed class RetentionPreview(AdminClient admin, TimeProvider time, Can
             ? (number * factor).ToString(CultureInfo.InvariantCulture)
             : null;
 
-        string? value = ValueOf(BrokerPrefix + key);
+        string? value = ValueOf(Retention.BrokerKeyOf(key));
         return key == Retention.Time
             ? value ?? Scaled("log.retention.minutes", TimeSpan.MillisecondsPerMinute) ?? Scaled("log.retention.hours", TimeSpan.MillisecondsPerHour)
             : value;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 
@@ -8,6 +9,18 @@ namespace Barnabas.Operations.Settings;
 /// <param name="Values">Null removes a key, so that its default applies.</param>
 internal sealed record SettingsChange(ConfigResource Resource, IReadOnlyCollection<KeyValuePair<string, string?>> Values)
 {
+    /// <exception cref="OperationException">A value is a mistake that brokers would accept.</exception>
+    public void Check()
+    {
+        foreach (var (key, value) in Values.Where(static pair => pair.Key == Retention.Size || pair.Key == Retention.BrokerKeyOf(Retention.Size)))
+        {
+            if (long.TryParse(value, CultureInfo.InvariantCulture, out long size) && size < -1)
+            {
+                throw new OperationException($"{key} is {value}. Give a size, or -1 for no limit.");
+            }
+        }
+    }
+
     public async Task ApplyAsync(IAdminClient admin, CancellationToken cancellation)
     {
         var alterations = Values.Select(

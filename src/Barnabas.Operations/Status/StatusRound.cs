@@ -53,7 +53,13 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
 
         var plain = new KafkaChecks(calls, _unchecked);
         var disks = await plain.DisksAsync(Responding.Where(id => _replies[id].Value is null)).ConfigureAwait(false);
-        var partitions = await plain.MarkMinIsrAsync(SuspectsOf(metadata, brokers, controller, whole), Responding).ConfigureAwait(false);
+        var suspects = SuspectsOf(metadata, brokers, controller, whole);
+        if (controller is { IsMissing: false, Unchecked: null } && suspects.Exists(one => MayBeMoving(one, brokers)))
+        {
+            suspects = await RecheckAsync(suspects, brokers, source, hasQuorum ? source : metadata.ControllerId).ConfigureAwait(false);
+        }
+
+        var partitions = await plain.MarkMinIsrAsync(suspects, Responding).ConfigureAwait(false);
         partitions = await new ThrottleSearch(calls, brokers).MarkAsync(partitions, source).ConfigureAwait(false);
         Problem[] reported = [.. reports.SelectMany(static report => report.Problems).Select(Problem.Of)];
         var facts = new ClusterFacts(brokers, partitions)
@@ -107,6 +113,27 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
 
         bool IsSuspect(MetadataResponse.MetadataResponsePartition one) =>
             one.LeaderId < 0 || one.IsrNodes.Count < one.ReplicaNodes.Count || one.ReplicaNodes.Exists(id => brokers[id] != BrokerState.Up);
+    }
+
+    private static bool MayBeMoving(PartitionFact partition, Dictionary<int, BrokerState> brokers) =>
+        partition.Isr.Count < partition.Replicas.Count - partition.Adding.Count && partition.Replicas.All(id => brokers[id] == BrokerState.Up);
+
+    /// <summary>The metadata and the moves were read side by side, so a move that began or ended in between looks like a missing replica.</summary>
+    private async Task<List<PartitionFact>> RecheckAsync(List<PartitionFact> suspects, Dictionary<int, BrokerState> brokers, int source, int controller)
+    {
+        var moves = (await ControllerView.OfBrokerAsync(calls, controller).ConfigureAwait(false)).Moves;
+        var later = (await calls.AllTopicsAsync(source).ConfigureAwait(false)).Value?.Topics ?? [];
+        var complete = later.SelectMany(static topic => topic.Partitions
+            .Where(static one => one.LeaderId >= 0 && one.IsrNodes.Count == one.ReplicaNodes.Count)
+            .Select(one => new PartitionName(topic.Name!, one.PartitionIndex))).ToHashSet();
+        return
+        [
+            .. from one in suspects
+               where !(MayBeMoving(one, brokers) && complete.Contains(one.Id))
+               select one.Adding.Count == 0 && moves.TryGetValue(one.Id, out var move)
+                   ? one with { Adding = [.. move.AddingReplicas.Intersect(one.Replicas)] }
+                   : one,
+        ];
     }
 
     private StatusReply.NodeReport? ReportOf(int broker) => _replies[broker].Value?.Nodes.FirstOrDefault();

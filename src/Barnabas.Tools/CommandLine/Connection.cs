@@ -41,6 +41,9 @@ internal sealed class Connection
     /// </summary>
     public bool HasDefaults { get; init; }
 
+    /// <summary>The address in a node's file that the command was given, if any. It is used if nothing else names a cluster.</summary>
+    public Func<string?> NodeServers { get; init; } = static () => null;
+
     /// <summary>The client id of the admin client, whatever the properties say; null to follow them.</summary>
     public string? ClientId { get; init; }
 
@@ -322,7 +325,7 @@ internal sealed class Connection
         string? servers = properties.GetValueOrDefault(ServersKey);
         if (name is null)
         {
-            return new Choice(null, HasDefaults ? servers ?? Profile.Variables(ServersVariable) ?? DefaultServers : null, properties, isReadOnly);
+            return new Choice(null, HasDefaults ? servers ?? Profile.Variables(ServersVariable) ?? NodeServers() ?? DefaultServers : null, properties, isReadOnly);
         }
 
         return new Choice(name, servers ?? throw new ToolException($"The profile {name} has no {ServersKey}: add it again."), properties, isReadOnly);

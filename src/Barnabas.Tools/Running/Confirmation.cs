@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Barnabas.Operations.Plans;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 
@@ -31,6 +32,32 @@ internal sealed class Confirmation(Connection connection)
         {
             throw new ToolException("Nothing was changed.");
         }
+    }
+
+    /// <summary>Asks about a plan whose summary begins with "This", and again whenever the action finds more at stake.</summary>
+    public async Task<T> RunAsync<T>(Invocation run, Func<Task<Plan>> planning, Func<Stakes?, Task<T>> action)
+    {
+        Plan? plan = run.Has(Yes) ? null : await planning().ConfigureAwait(false);
+        while (plan is not null)
+        {
+            if (plan.Refusal is { } refusal)
+            {
+                throw new ToolException(refusal);
+            }
+
+            run.Context.Error.WriteLines(plan.Warnings);
+            await RequireAsync(run, plan.Summary["This ".Length..^1]).ConfigureAwait(false);
+            try
+            {
+                return await action(plan.Stakes).ConfigureAwait(false);
+            }
+            catch (PlanChangedException changed)
+            {
+                plan = changed.Plan;
+            }
+        }
+
+        return await action(null).ConfigureAwait(false);
     }
 
     /// <summary>Asks the person at the terminal, and returns the answer in upper case.</summary>

@@ -4,7 +4,6 @@ using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Operations.Topics;
-using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -81,9 +80,18 @@ internal static class KnownTopic
         run.Context.Error.WriteLine(undo);
     }
 
-    /// <summary>Such as "12 records", for a question before they are deleted.</summary>
-    public static async Task<string> ContentsAsync(Invocation run, IAdminClient admin, TopicDescription topic) =>
-        await CountAsync(run, admin, topic).ConfigureAwait(false) is { } records ? Wording.Count(records, "record") : "records";
+    /// <summary>Deletes a topic or its records, once the user has agreed. Returns the attempt to save a restore point first.</summary>
+    public static Task<LastPoint?> RemoveAsync(Invocation run, AdminClient admin, Confirmation confirmation, string name, bool keepsTopic)
+    {
+        // Otherwise the plan has this warning.
+        if (run.Has(confirmation.Yes))
+        {
+            WarnIfInternal(run, name);
+        }
+
+        var removal = new TopicRemoval(admin, name, keepsTopic, run.Context.Time, run.Cancellation);
+        return confirmation.RunAsync(run, () => removal.PlanAsync(), removal.RunAsync);
+    }
 
     /// <summary>The offsets between the partitions' starts and ends; null if a leader has not told them.</summary>
     public static async Task<long?> CountAsync(Invocation run, IAdminClient admin, TopicDescription topic)

@@ -1,5 +1,5 @@
-import { change } from "../page/api";
-import { Dialog, Field, Opens, type Values } from "../page/forms";
+import { Confirm } from "../page/confirm";
+import { Field, Opens, type Values } from "../page/forms";
 import { Await, Search, searched } from "../page/layout";
 import { useResource } from "../page/live";
 import { actions, amount, minor, Table, text } from "../page/table";
@@ -12,27 +12,39 @@ interface User {
 
 const mechanisms: Values = { Sha512: "SCRAM-SHA-512", Sha256: "SCRAM-SHA-256" };
 
-const Edit = ({ user }: { user?: User }) => (
-    <Dialog title={user ? "Change a password" : "Add a user"} action="Save" submit={(values) => change("PUT", "users", values)}>
+const password = <Field label="Password" name="password" type="password" autocomplete="new-password" required />;
+
+const Add = () => (
+    <Confirm
+        title={(plan) => (plan?.stakes.existing ? "Change a password" : "Add a user")}
+        action="Save"
+        route="PUT users"
+        request={({ name, mechanism, password }) => ({ body: { name: name.trim(), mechanism, password } })}
+        assumed={{}}
+    >
         <div class="fields">
-            <Field label="Name" name="name" initial={user?.name} required />
-            <Field label="Mechanism" name="mechanism" options={mechanisms} initial={user?.mechanism} />
+            <Field label="Name" name="name" required />
+            <Field label="Mechanism" name="mechanism" options={mechanisms} />
         </div>
-        <Field
-            label="Password"
-            name="password"
-            type="password"
-            autocomplete="new-password"
-            hint="Replaces any password that the user has for this mechanism."
-            required
-        />
-    </Dialog>
+        {password}
+    </Confirm>
+);
+
+const Edit = ({ user: { name, mechanism } }: { user: User }) => (
+    <Confirm
+        title={`Change the password of ${name}`}
+        action="Save"
+        route="PUT users"
+        request={({ password }) => ({ body: { name, mechanism, password } })}
+        assumed={{ existing: 1 }}
+    >
+        {password}
+        <p class="muted">This replaces the password for {mechanisms[mechanism]}, and ends the sessions and connections that have used it.</p>
+    </Confirm>
 );
 
 const Remove = ({ user: { name, mechanism } }: { user: User }) => (
-    <Dialog title={`Remove ${name}?`} action="Remove" isDangerous submit={() => change("PUT", "users", { name, mechanism, password: null })}>
-        <p>The user can no longer log in with {mechanisms[mechanism]}. Their open connections and their ACLs stay.</p>
-    </Dialog>
+    <Confirm title={`Remove ${name}?`} action="Remove" isDangerous route="PUT users" request={() => ({ body: { name, mechanism, password: null } })} />
 );
 
 export function Users() {
@@ -42,7 +54,7 @@ export function Users() {
                 <>
                     <div class="row spread">
                         <Search label="Search users" />
-                        <Opens style="primary" dialog={<Edit />}>
+                        <Opens style="primary" dialog={<Add />}>
                             Add user
                         </Opens>
                     </div>

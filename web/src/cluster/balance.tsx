@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
-import { call, change, messageOf, type Loaded } from "../page/api";
-import { Dialog, Opens, staysOpen } from "../page/forms";
+import { Report } from "../page/actions";
+import { call, change, loaded, type Loaded } from "../page/api";
+import { Dialog, Opens } from "../page/forms";
 import { Await, Notice } from "../page/layout";
 import { session } from "../page/session";
 import { Table, text, type Column } from "../page/table";
@@ -43,26 +44,13 @@ function bars(title: string, key: keyof Load, brokers: Broker[], format: (value:
 
 function Balance() {
     const [plan, setPlan] = useState<Loaded<Plan>>({});
-    useEffect(() => {
-        call<Plan>("GET", "cluster/balance").then(
-            (data) => setPlan({ data }),
-            (failure) => setPlan({ error: messageOf(failure) }),
-        );
-    }, []);
-    const [hasStarted, setStarted] = useState(false);
+    useEffect(() => void loaded(call<Plan>("GET", "cluster/balance")).then(setPlan), []);
     async function start() {
         await change("POST", "cluster/balance", {});
-        setStarted(true);
-        return staysOpen;
+        const notice = <Notice tone="good">The brokers have the request, and go on if you close this page.</Notice>;
+        return new Report([notice, <Events kind="balancer" name="all" />], "Balance the cluster");
     }
 
-    if (hasStarted)
-        return (
-            <Dialog title="Balance the cluster">
-                <Notice tone="good">The brokers have the request, and go on if you close this page.</Notice>
-                <Events kind="balancer" name="all" />
-            </Dialog>
-        );
     return (
         <Dialog
             title="Balance the cluster"

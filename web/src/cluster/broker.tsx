@@ -14,7 +14,7 @@ const Edit = ({ broker, setting }: { broker: string; setting: Setting }) => (
                 <Field
                     label="Apply to"
                     name="scope"
-                    options={{ [broker]: `Broker ${broker}`, all: "All brokers" }}
+                    options={{ [broker]: `Broker ${broker}`, ...(!setting.isPerBroker && { all: "All brokers" }) }}
                     initial={setting.source === "DynamicDefaultBroker" ? "all" : broker}
                     hint="The value applies at once, survives restarts, and overrides server.properties."
                 />

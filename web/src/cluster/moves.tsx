@@ -1,9 +1,9 @@
-import { useEffect, useState } from "preact/hooks";
-import { call, change, messageOf, type Figure, type Loaded } from "../page/api";
+import { change, type Figure } from "../page/api";
+import { Confirm } from "../page/confirm";
 import { Dialog, Field, Opens, type Values } from "../page/forms";
-import { Await, Badge, figure, Lines, Notice } from "../page/layout";
+import { Badge, figure, Lines, Notice } from "../page/layout";
 import { actions, amount, Table, text, type Column } from "../page/table";
-import { bytes, count, total } from "../page/words";
+import { bytes, count } from "../page/words";
 
 export interface Move {
     topic: string;
@@ -47,44 +47,24 @@ export function Reassign({ topic, partition, from }: Pick<Move, "topic" | "parti
     );
 }
 
-export function Drain({ broker }: { broker: number }) {
-    const [plan, setPlan] = useState<Loaded<Move[]>>({});
-    useEffect(() => {
-        call<Move[]>("GET", `cluster/drain?broker=${broker}`).then(
-            (data) => setPlan({ data }),
-            (failure) => setPlan({ error: messageOf(failure) }),
-        );
-    }, []);
-    return (
-        <Dialog
-            title={`Drain broker ${broker}`}
-            action="Start moving"
-            isReady={() => !!plan.data?.length}
-            submit={() => change("POST", `cluster/drain?broker=${broker}`, {})}
-        >
-            <Await resource={plan}>
-                {(moves) => (
-                    <>
-                        <p>
-                            This moves {count(moves.length, "replica")} ({figure(total(moves.map((move) => move.bytes)), bytes)}) to other brokers. Offline
-                            partitions stay, and so do topics that you may not see.
-                        </p>
-                        <p>
-                            Brokers copy at the rate of <code>barnabas.balancer.throttle</code>, and go on if you close this page. A running broker is cordoned:
-                            it gets no new replicas until you unset its <code>cordoned.log.dirs</code>.
-                        </p>
-                        <Table<Move>
-                            label="Plan"
-                            rows={moves.toSorted(byPartition)}
-                            empty="There is nothing to move."
-                            columns={[...route, amount("Size", (move) => move.bytes, bytes)]}
-                        />
-                    </>
-                )}
-            </Await>
-        </Dialog>
-    );
-}
+const drained = (moves: Move[]) => (
+    <Table<Move> label="Plan" rows={moves.toSorted(byPartition)} columns={[...route, amount("Size", (move) => move.bytes, bytes)]} />
+);
+
+export const Drain = ({ broker }: { broker: number }) => (
+    <Confirm
+        title={`Drain broker ${broker}`}
+        action="Start moving"
+        route="POST cluster/drain"
+        request={() => ({ query: { broker: `${broker}` } })}
+        details={drained}
+    >
+        <p class="muted">
+            Brokers copy at the rate of <code>barnabas.balancer.throttle</code>, and go on if you close this page. A running broker is cordoned: it gets no new
+            replicas until you unset its <code>cordoned.log.dirs</code>. Topics that you may not see stay.
+        </p>
+    </Confirm>
+);
 
 const reverted = "The old brokers keep their replicas, and what was copied so far is deleted.";
 

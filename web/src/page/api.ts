@@ -19,22 +19,48 @@ export async function send(method: string, path: string, body?: unknown, signal?
     const response = await fetch(`api/${path}`, { method, signal, headers, cache: "no-store", body: JSON.stringify(body) }).catch(unreachable);
     if (response.ok) return response;
     const isExplained = response.headers.get("Content-Type")?.includes("json");
-    return refused(response.status, isExplained ? (await response.json()).error : `The node answered with status ${response.status}. Its log says why.`);
+    if (!isExplained) throw new Unanswered(`The node answered with status ${response.status}. Its log says why.`);
+    const { error, plan } = await response.json().catch(unreachable);
+    if (plan) throw new PlanChanged(error, plan);
+    return refused(response.status, error);
 }
 
+/** What an action would do now, as the node has computed it. */
+export interface Plan<Details = unknown> {
+    summary: string;
+    stakes: Record<string, number>;
+    notes: string[];
+    warnings: string[];
+    refusal: string | null;
+    /** What the user has to type first. */
+    word: string | null;
+    details: Details;
+}
+
+export class PlanChanged extends Error {
+    plan: Plan;
+    constructor(message: string, plan: Plan) {
+        super(message);
+        this.plan = plan;
+    }
+}
+
+/** The console has not said what became of a request. */
+export class Unanswered extends Error {}
+
 export function unreachable(cause?: unknown): never {
-    throw new Error("This node cannot be reached.", { cause });
+    throw new Unanswered("This node cannot be reached.", { cause });
 }
 
 export class Forbidden extends Error {}
 
 export function refused(status: number, message: string): never {
-    if (status === 401) dispatchEvent(new Event("signedout"));
+    if (status === 401) dispatchEvent(new CustomEvent("signedout", { detail: message }));
     throw status === 403 ? new Forbidden(message) : new Error(message);
 }
 
 export const call = async <T>(method: string, path: string, body?: unknown, signal?: AbortSignal): Promise<T> =>
-    (await send(method, path, body, signal)).json();
+    (await send(method, path, body, signal)).json().catch(unreachable);
 
 export const loaded = <T>(answer: Promise<T>): Promise<Loaded<T>> =>
     answer.then(
@@ -44,7 +70,12 @@ export const loaded = <T>(answer: Promise<T>): Promise<Loaded<T>> =>
 
 /** Makes a change, and reloads the page's data at once and again when all brokers have heard of it. */
 export async function change<T>(method: string, path: string, body?: unknown) {
-    const answer = await call<T>(method, path, body);
-    for (const delay of [0, settlingMs]) setTimeout(() => dispatchEvent(new Event("changed")), delay);
-    return answer;
+    try {
+        return await call<T>(method, path, body);
+    } catch (failure) {
+        if (!(failure instanceof Unanswered)) throw failure;
+        throw new Error(`The outcome is unknown: the change may have been made. Check that before you repeat it. ${failure.message}`);
+    } finally {
+        for (const delay of [0, settlingMs]) setTimeout(() => dispatchEvent(new Event("changed")), delay);
+    }
 }

@@ -1,5 +1,6 @@
 import { render, type ComponentChildren, type VNode } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { Action, forgetResults, Progress, Report, useActions } from "./actions";
 import { messageOf } from "./api";
 import { ClusterBadge, Notice, type Parent } from "./layout";
 import { session } from "./session";
@@ -100,58 +101,81 @@ export function Opens({ dialog, label, style, onlyReads, children }: OpensProps)
 /** What an action returns if its dialog has more to say. */
 export const staysOpen = Symbol();
 
-interface DialogProps {
+export interface DialogProps {
     title: string;
     action?: string;
     isDangerous?: boolean;
     isReady?: (values: Values) => boolean;
-    submit?: (values: Values) => unknown;
+    /** May return a `Report`, or `staysOpen`. */
+    submit?: (values: Values, running: Action) => unknown;
     onValues?: (values: Values) => void;
-    children: ComponentChildren | ((values: Values) => ComponentChildren);
+    children?: ComponentChildren | ((values: Values) => ComponentChildren);
 }
 
 /** The content of a dialog. It closes when its action succeeds, and shows the error otherwise. */
 export function Dialog({ title, action, isDangerous, isReady, submit, onValues, children }: DialogProps) {
     const form = useRef<HTMLFormElement>(null);
-    const [values, setValues] = useState<Values>({});
+    const [values, setValues] = useState<Values>();
     const [error, setError] = useState("");
-    const [isBusy, setBusy] = useState(false);
+    const [running, setRunning] = useState<Action>();
+    const [report, setReport] = useState<Report>();
     const close = () => form.current?.closest("dialog")?.close();
+    useActions();
 
     function read() {
         const current = valuesOf(form.current!);
-        if (JSON.stringify(current) === JSON.stringify(values)) return;
+        if (report || JSON.stringify(current) === JSON.stringify(values)) return;
         setValues(current);
-        setError("");
+        // A field that comes or goes with a new plan must not take the message about that plan away.
+        if (Object.entries(values ?? {}).some(([name, value]) => name in current && current[name] !== value)) setError("");
         onValues?.(current);
     }
 
     async function run(values: Values) {
-        setBusy(true);
+        if (running) return;
+        forgetResults(["good"]);
+        const started = new Action(title.replace(/\?$/, ""));
+        const isOpen = () => !!form.current?.closest("dialog")?.open;
+        setRunning(started);
+        setError("");
         try {
-            if ((await submit?.(values)) === staysOpen) setBusy(false);
-            else close();
+            const answer = await submit?.(values, started);
+            const told = answer instanceof Report ? answer : undefined;
+            if (isOpen() && (answer === staysOpen || told?.title)) {
+                setReport(told);
+                return started.end();
+            }
+            const late = started.isStopping && started.isCommitted && "It was too late to cancel.";
+            const content = [told?.title && <strong>{visible(told.title)}</strong>, told?.content ?? `${visible(started.title)}: done.`, late && <p>{late}</p>];
+            started.end(told || late || !isOpen() ? { tone: "good", content } : undefined);
+            close();
         } catch (failure) {
             setError(messageOf(failure));
-            setBusy(false);
+            started.end(isOpen() ? undefined : { tone: "bad", content: visible(`${started.title}: ${messageOf(failure)}`) });
+        } finally {
+            setRunning(undefined);
         }
     }
 
     // Fields come and go with the values of other fields.
     useLayoutEffect(read);
+    useLayoutEffect(() => () => void (form.current?.closest("dialog")?.open || running?.leaveDialog()), [running]);
+    // The button that had the focus is gone.
+    useLayoutEffect(() => report && form.current!.querySelector<HTMLElement>(".closing button")!.focus(), [report]);
     return (
         <form class="stack" ref={form} onInput={read} onSubmit={submitting(run)}>
             <h2 id="dialog-title">
-                {visible(title)} <ClusterBadge />
+                {visible(report?.title ?? title)} <ClusterBadge />
             </h2>
-            {typeof children === "function" ? children(values) : children}
+            {report ? report.content : typeof children === "function" ? children(values ?? {}) : children}
             <div class="row end closing">
                 <Notice tone="bad">{visible(error)}</Notice>
-                <button type="button" onClick={close}>
-                    {action ? "Cancel" : "Close"}
+                {running && <Progress action={running} />}
+                <button type="button" onClick={running && !running.isStopping ? () => running.stop() : close}>
+                    {action && !report && !running?.isStopping ? "Cancel" : "Close"}
                 </button>
-                {action && (
-                    <button class={isDangerous ? "primary danger" : "primary"} disabled={isBusy || isReady?.(values) === false}>
+                {action && !report && (
+                    <button class={isDangerous ? "primary danger" : "primary"} disabled={!!running || isReady?.(values ?? {}) === false}>
                         {action}
                     </button>
                 )}

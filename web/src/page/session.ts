@@ -1,6 +1,8 @@
 export interface Session {
     user: string | null;
     needsLogin: boolean;
+    /** Why the last session has ended. */
+    reason: string | null;
     takesPasswords: boolean;
     /** Whether users can sign in at an identity provider. */
     hasProvider: boolean;

@@ -14,6 +14,8 @@ export interface Setting {
     documentation: string | null;
     isSensitive: boolean;
     isReadOnly: boolean;
+    /** It cannot be set for all brokers. */
+    isPerBroker: boolean;
 }
 
 const sources: Values = {

@@ -26,7 +26,7 @@ const measures = [
     { names: /\.(seconds|secs)$/, scale: durations, base: 1000 },
     { names: /\.minutes$/, scale: durations, base: 60_000 },
     { names: /\.hours$/, scale: durations, base: 3_600_000 },
-    { names: /\.bytes(\.|$)|\.buffer\.size$|\.throttled\.rate$|_byte_rate$/, scale: sizes, base: 1 },
+    { names: /\.bytes(\.|$)|\.buffer\.size$|\.throttled\.rate$|\.balancer\.throttle$|_byte_rate$/, scale: sizes, base: 1 },
 ];
 
 const measureOf = (name: string) => measures.find(({ names }) => names.test(name));

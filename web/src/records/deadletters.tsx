@@ -1,7 +1,8 @@
 import { useLayoutEffect, useState } from "preact/hooks";
 import { asInteger, detect } from "../formats/decode";
+import { Report, type Action } from "../page/actions";
 import { call, change, messageOf, url, type Loaded } from "../page/api";
-import { Dialog, Field, staysOpen, type Values } from "../page/forms";
+import { Dialog, Field, type Values } from "../page/forms";
 import { Await, link, Notice } from "../page/layout";
 import { amount, Table, text } from "../page/table";
 import { count, visible } from "../page/words";
@@ -91,21 +92,21 @@ export function Redrive({ topic }: { topic: string }) {
         return () => closed.abort();
     }, [topic]);
 
-    const [done, setDone] = useState<{ records: number; target: string }>();
-    async function run({ target }: Values) {
-        const { records } = await change<{ records: number }>("POST", url("redrive", { topic }), { target, ends: preview.data!.ends });
-        setDone({ records, target });
-        return staysOpen;
+    async function run({ target }: Values, running: Action) {
+        const { ends, records: total, isCut } = preview.data!;
+        running.total = total;
+        const { records, isStopped } = await change<{ records: number; isStopped: boolean }>("POST", url("redrive", { topic, ...running.watched() }), {
+            target,
+            ends,
+        });
+        const copied = (
+            <p role="status">
+                {isStopped && "Cancelled."} Copied {count(records, "record")} to {link("topic", target)}. {(isCut || isStopped) && "More are waiting."}
+            </p>
+        );
+        return new Report(copied, "Put the dead letters back");
     }
 
-    if (done)
-        return (
-            <Dialog title="Put the dead letters back">
-                <Notice tone="good">
-                    Copied {count(done.records, "record")} to {link("topic", done.target)}. {preview.data!.isCut && "More are waiting."}
-                </Notice>
-            </Dialog>
-        );
     return (
         <Dialog title="Put the dead letters back" action="Put back" isReady={() => !!preview.data?.records} submit={run}>
             <Await resource={preview}>

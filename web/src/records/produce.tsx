@@ -1,5 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { indent } from "../formats/json";
+import { Report, type Action } from "../page/actions";
 import { call, change, loaded, messageOf, url, type Loaded } from "../page/api";
 import { Dialog, Field, type Values } from "../page/forms";
 import { Notice } from "../page/layout";
@@ -12,7 +13,7 @@ import { languageOf } from "./reading";
 import type { KafkaRecord, Part, SchemaType } from "./search";
 import { useWritten, type Written } from "./written";
 
-/** The detail of the event "produced". */
+/** The detail of the event "produced". A page that shows it cancels the event. */
 export interface Produced {
     topic: string;
     partition: number;
@@ -68,12 +69,13 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
     // The button that has led here is gone.
     useLayoutEffect(() => destination.current?.querySelector("input")?.focus(), []);
 
-    async function send(values: Values) {
+    async function send(values: Values, running: Action) {
         const target = values.topic?.trim() ?? topic;
         const record = { ...recordOf(values, original), checkSchemas: !values.unchecked };
         try {
-            const place = await change<Produced>("POST", url("records", { topic: target }), record);
-            dispatchEvent(new CustomEvent("produced", { detail: { ...place, topic: target } }));
+            const place = await change<Produced>("POST", url("records", { topic: target, ...running.watched() }), record);
+            const isShown = !dispatchEvent(new CustomEvent("produced", { detail: { ...place, topic: target }, cancelable: true }));
+            if (!isShown) return new Report([`Produced offset ${place.offset} of ${target}-${place.partition}.`, ...place.warnings].join(" "));
         } catch (failure) {
             if (messageOf(failure).includes(override)) setRefused(true);
             throw failure;

@@ -62,6 +62,7 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
     useLayoutEffect(() => {
         function show(event: Event) {
             const { detail } = event as CustomEvent<Produced>;
+            event.preventDefault();
             setProduced(detail);
             if (detail.topic === topic) search.restart();
         }

@@ -4,7 +4,7 @@ import { Events } from "../cluster/why";
 import { GroupTable, type GroupSummary } from "../groups/groups";
 import { change, url, type Figure } from "../page/api";
 import { Dialog, Field, Opens } from "../page/forms";
-import { Await, Badge, Facts, figure, Heading, Lines, Tabs } from "../page/layout";
+import { Await, Badge, Facts, figure, Heading, Lines, Notice, Tabs } from "../page/layout";
 import { useResource } from "../page/live";
 import { parameter } from "../page/route";
 import { session } from "../page/session";
@@ -16,7 +16,7 @@ import { Records } from "../records/records";
 import { TopicSubjects } from "../subjects/subjects";
 import { Configuration } from "./configuration";
 import { CopyNotice, RestoreNotice, RetentionNotice, type Copy, type Reminder } from "./copy";
-import { Delete, Empty, unknownGroups } from "./removal";
+import { Delete, Empty } from "./removal";
 import { rate, records, sizeOf, type TopicSummary } from "./topics";
 
 interface Partition {
@@ -45,6 +45,7 @@ interface Description {
     retention: string | null;
     copy: Copy | null;
     isHeldByRestore: boolean;
+    isProtected: boolean;
     retentionReminder: Reminder | null;
     /** These are true if the user's rights are unknown. */
     mayProduce: boolean;
@@ -69,16 +70,14 @@ export function Topic() {
     return (
         <>
             <Heading title={topic} note={resource.data?.retention}>
+                {resource.data?.isProtected && <Badge tone="good">Protected</Badge>}
                 {changeable?.mayDelete && (
-                    <Opens style="quiet" dialog={<Delete topic={changeable.summary} policy={changeable.cleanupPolicy} />}>
+                    <Opens style="quiet" dialog={<Delete topic={topic} />}>
                         Delete topic
                     </Opens>
                 )}
                 {changeable?.mayEmpty && (
-                    <Opens
-                        style="quiet"
-                        dialog={<Empty onEmptied={() => setTimesEmptied((times) => times + 1)} topic={changeable.summary} policy={changeable.cleanupPolicy} />}
-                    >
+                    <Opens style="quiet" dialog={<Empty onEmptied={() => setTimesEmptied((times) => times + 1)} topic={topic} />}>
                         Empty topic
                     </Opens>
                 )}
@@ -93,6 +92,11 @@ export function Topic() {
                 {({ summary, cleanupPolicy, copy, isHeldByRestore, retentionReminder, partitions, tiers, groups, transactions }) => (
                     <>
                         {isHeldByRestore ? <RestoreNotice topic={topic} /> : <CopyNotice copy={copy} />}
+                        <Notice>
+                            {summary.records === 0 &&
+                                !!sizeOf(summary) &&
+                                "The topic has no records. Its size falls once the brokers have removed the old files."}
+                        </Notice>
                         {retentionReminder && <RetentionNotice {...retentionReminder} />}
                         <Lines
                             tone="warn"
@@ -109,7 +113,11 @@ export function Topic() {
                                 Groups: (
                                     <GroupTable
                                         groups={groups}
-                                        empty={summary.groups === null ? unknownGroups : "No group has committed offsets for this topic."}
+                                        empty={
+                                            summary.groups === null
+                                                ? "Which groups read this topic is unknown at the moment."
+                                                : "No group has committed offsets for this topic."
+                                        }
                                     />
                                 ),
                                 Schemas: session().hasRegistry && <TopicSubjects topic={topic} />,

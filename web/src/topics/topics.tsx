@@ -1,3 +1,4 @@
+import { Report } from "../page/actions";
 import { change, messageOf, url, type Figure } from "../page/api";
 import { Dialog, Field, Opens, optionalNumber, type Values } from "../page/forms";
 import { Await, Badge, Facts, figure, Heading, link, NoCommits, Search, searched } from "../page/layout";
@@ -165,7 +166,7 @@ function Create() {
             partitions: optionalNumber(partitions),
             replicas: optionalNumber(replicas),
             config: Object.fromEntries(settingsIn(config)),
-        });
+        }).then(() => new Report(`Created the topic ${topic}.`));
     return (
         <Dialog title="Create a topic" action="Create" submit={create}>
             {({ config }: Values) => (

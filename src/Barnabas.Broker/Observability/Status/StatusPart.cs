@@ -25,6 +25,7 @@ internal sealed class StatusPart : BackgroundPart
     private readonly INodeMetadata _metadata;
     private readonly PartitionTable _partitions;
     private readonly Onsets _onsets;
+    private readonly DrainCheck _drains;
     private readonly ControllerReports? _controllers;
 
     public StatusPart(NodeContext node, NodeLinks links, INodeMetadata metadata, PartitionTable partitions)
@@ -34,6 +35,8 @@ internal sealed class StatusPart : BackgroundPart
         _metadata = metadata;
         _partitions = partitions;
         _onsets = new Onsets(node.Time);
+        _drains = new DrainCheck(node.Time);
+        node.Checks.AddInstant("drains", inspection => _drains.Run(inspection, metadata.Image, node.Current.Value));
         node.Checks.AddInstant("restores", inspection => RestoreCheck.Run(inspection, metadata.Image));
         node.Checks.AddInstant("the rules for topics", inspection => RuleCheck.Run(inspection, metadata, node.Current.Value));
         node.Checks.AddInstant("the flushing of topics", inspection => UnflushedTopics.Report(inspection, partitions));
@@ -50,7 +53,7 @@ internal sealed class StatusPart : BackgroundPart
         }
     }
 
-    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_onsets.OnChange)];
+    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_onsets.OnChange), _node.OnLiveChange(_drains.OnChange)];
 
     public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) =>
         [new StatusHandler(AnswerAsync, () => _metadata.Image, site.IsOfController)];

@@ -71,18 +71,25 @@ internal sealed class SeekGroupVerb : Tool
             CheckOffset(steps);
         }
 
-        string effect = SeekText.EffectOf(steps);
+        steps = group.IsQueue ? await seek.OfQueueAsync(group.Name, steps).ConfigureAwait(false) : steps;
         if (!run.Has(DryRun))
         {
+            var wanted = steps.ToDictionary(static step => step.Partition, static step => step.To);
+
             // A rewind loses nothing, so a script needs no --yes for it.
-            if (SeekText.Skipped(steps) > 0 || (SeekText.Repeated(steps) > 0 && run.Context.IsInputTerminal))
+            bool asks = !run.Has(Confirmation.Yes) && (SeekText.Skipped(steps) > 0 || (SeekText.Repeated(steps) > 0 && run.Context.IsInputTerminal));
+            while (asks)
             {
-                await Confirmation.RequireAsync(run, $"makes {group.Name} {effect}").ConfigureAwait(false);
+                await Confirmation.RequireAsync(run, $"makes {group.Name} {SeekText.EffectOf(steps)}").ConfigureAwait(false);
+                var shown = SeekStep.StakesOf(steps);
+                steps = await seek.ReviewAsync(group.Name, group.IsQueue, wanted).ConfigureAwait(false);
+                asks = SeekStep.StakesOf(steps).Exceed(shown);
             }
 
-            await seek.ApplyAsync(group.Name, group.IsQueue, steps.ToDictionary(static step => step.Partition, static step => step.To)).ConfigureAwait(false);
+            await seek.ApplyAsync(group.Name, group.IsQueue, wanted).ConfigureAwait(false);
         }
 
+        string effect = SeekText.EffectOf(steps);
         run.Results.Show(SeekText.ListingOf(steps), isWide: false);
         run.Report(group.Name, run.Has(DryRun) ? $"would {effect}. Nothing was changed" : $"will {effect}");
         return 0;

@@ -7,9 +7,9 @@ namespace Barnabas.Tools.Groups.Verbs;
 /// <summary>Describes the planned move of a group's offsets. Pure.</summary>
 internal static class SeekText
 {
-    public static long Skipped(SeekStep[] steps) => steps.Sum(static step => Math.Max(step.Change ?? step.To - step.Start, 0));
+    public static long Skipped(SeekStep[] steps) => steps.Sum(static step => step.Skipped);
 
-    public static long Repeated(SeekStep[] steps) => steps.Sum(static step => Math.Max(-step.Change ?? 0, 0));
+    public static long Repeated(SeekStep[] steps) => steps.Sum(static step => step.Repeated);
 
     /// <summary>Continues "The group will".</summary>
     public static string EffectOf(SeekStep[] steps) => (Skipped(steps), Repeated(steps)) switch

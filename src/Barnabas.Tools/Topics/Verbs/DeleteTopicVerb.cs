@@ -31,11 +31,7 @@ internal sealed class DeleteTopicVerb : Tool
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         TopicDescription topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
-        string contents = await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false);
-        KnownTopic.WarnIfInternal(run, topic.Name);
-        await Confirmation.RequireAsync(run, $"deletes the topic {topic.Name} and its {contents}").ConfigureAwait(false);
-        LastPoint? point = await LastPoint.SaveAsync(admin, topic.Name, run.Context.Time, run.Cancellation).ConfigureAwait(false);
-        (await admin.DeleteTopicsAsync([topic.Name], null, run.Cancellation).ConfigureAwait(false))[topic.Name].EnsureSuccess();
+        LastPoint? point = await KnownTopic.RemoveAsync(run, admin, Confirmation, topic.Name, keepsTopic: false).ConfigureAwait(false);
         run.Results.Tell($"Deleted topic {topic.Name}.");
         run.Report(topic.Name, "no longer exists");
         KnownTopic.Advise(run, point?.AdviceAfterDeletion(run.Parsed.Repeat(Connection.All)));

@@ -32,10 +32,7 @@ internal sealed class EmptyTopicVerb : Tool
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         TopicDescription topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
-        string contents = await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false);
-        KnownTopic.WarnIfInternal(run, topic.Name);
-        await Confirmation.RequireAsync(run, $"deletes the {contents} of {topic.Name}").ConfigureAwait(false);
-        LastPoint? point = await TopicEmptying.RunAsync(admin, topic.Name, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        LastPoint? point = await KnownTopic.RemoveAsync(run, admin, Confirmation, topic.Name, keepsTopic: true).ConfigureAwait(false);
         run.Results.Tell($"Emptied topic {topic.Name}.");
 
         // Records stay if they have arrived while the restore point was saved.

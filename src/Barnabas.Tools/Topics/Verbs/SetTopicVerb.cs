@@ -52,7 +52,7 @@ internal sealed class SetTopicVerb : Tool
         var changes = TopicSettings.Parse(run.Get(Settings));
         int? partitions = changes.Remove(Partitions, out string? text) ? CountOf(text, topic) : null;
         bool grows = partitions > topic.Partitions.Length;
-        if (grows && await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false) != Wording.Count(0, "record"))
+        if (grows && await KnownTopic.CountAsync(run, admin, topic).ConfigureAwait(false) != 0)
         {
             await Confirmation.RequireAsync(
                 run, $"sends the keys of {topic.Name} to other partitions than their older records, and cannot be undone")
