@@ -1,5 +1,7 @@
 using System.Net;
+using Barnabas.Client.Errors;
 using Barnabas.Operations.Plans;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.WebConsole.Serving;
 
@@ -30,6 +32,10 @@ internal static class ActionApi
         catch (OperationCanceledException) when (call.Action.IsStopped)
         {
             throw new Refusal("Cancelled. Nothing was changed.", HttpStatusCode.Gone);
+        }
+        catch (KafkaException lost) when (call.Action.IsCommitted && lost.Code is ErrorCode.RequestTimedOut or ErrorCode.NetworkException)
+        {
+            throw new Refusal($"{lost.Message.TrimEnd('.')}. The outcome is unknown: check it before you repeat this.", HttpStatusCode.ServiceUnavailable);
         }
         finally
         {

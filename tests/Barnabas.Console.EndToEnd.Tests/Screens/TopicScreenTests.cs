@@ -116,7 +116,7 @@ public sealed class TopicScreenTests(ShopInBrowser shop)
         await tab.SeeAsync("Records up to 8");
         await tab.PressAsync("Empty topic");
         await tab.SeeAsync("this one is only compacted");
-        await tab.ConfirmAsync("Close");
+        await tab.ConfirmAsync("Cancel");
 
         await SetPolicyAsync("compact,delete");
         await tab.Page.ReloadAsync();
@@ -150,6 +150,7 @@ public sealed class TopicScreenTests(ShopInBrowser shop)
         await tab.InspectAsync("create");
         await tab.ConfirmAsync("Create");
         await Assertions.Expect(tab.Page.Locator(":focus")).ToHaveTextAsync("Create topic");
+        await tab.SeeAsync("Created the topic invoices.");
 
         await tab.FollowAsync("invoices");
         await tab.FollowAsync("Partitions");

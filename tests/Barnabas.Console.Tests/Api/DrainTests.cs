@@ -51,6 +51,7 @@ public sealed class DrainTests
         await site.CallAsync("POST cluster/moves", await site.CallAsync("GET cluster/drain?broker=2"));
 
         Assert.Contains("AUTHORIZATION_FAILED", (string?)refusal["error"]);
+        Assert.Contains("AlterConfigs on the cluster", (string?)refusal["error"]);
         await site.UntilAsync("GET cluster", static cluster => (int)cluster["brokers"]![1]!["replicas"]! == 0);
     }
 

@@ -145,7 +145,7 @@ export function Dialog({ title, action, isDangerous, isReady, submit, onValues, 
                 setReport(told);
                 return started.end();
             }
-            const late = started.isStopping && started.isCommitted && "It was too late to cancel.";
+            const late = started.isStopping && !told?.title && "It was too late to cancel.";
             const content = [told?.title && <strong>{visible(told.title)}</strong>, told?.content ?? `${visible(started.title)}: done.`, late && <p>{late}</p>];
             started.end(told || late || !isOpen() ? { tone: "good", content } : undefined);
             close();

@@ -1,0 +1,52 @@
+using System.Net;
+using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Security;
+using Barnabas.Network.Serving;
+using Barnabas.Testing;
+using Barnabas.WebConsole.Tests.Fixtures;
+
+namespace Barnabas.WebConsole.Tests.Api;
+
+public sealed class UserTests
+{
+    private static readonly TestUser Operator = new TestUser("olga")
+        .May(AclOperation.Alter, AclResourceType.Cluster, "kafka-cluster")
+        .May(AclOperation.All, AclResourceType.Topic, "*");
+
+    private static readonly KafkaClusterOptions Secure = new() { SecurityProtocol = SecurityProtocol.SaslPlaintext, Users = [Operator, new("bob")] };
+
+    [Fact]
+    public async Task A_removed_user_can_do_nothing_more_even_if_the_name_returns()
+    {
+        await using var site = await Site.StartAsync(Secure);
+        await site.CallAsync("POST session", new { user = Operator.Name, password = Operator.Password });
+        await site.CallAsync("POST topic?topic=orders", new { });
+
+        await AlterAsync(site, ScramAlteration.Delete(Operator.Name, ScramMechanism.Sha512));
+        await site.UntilAsync("GET session", static session => (bool)session["needsLogin"]!);
+        await AlterAsync(site, ScramAlteration.Upsert(Operator.Name, ScramMechanism.Sha512, Operator.Password));
+
+        Assert.Contains("your user was removed", $"{await site.CallAsync("DELETE topic?topic=orders", null, HttpStatusCode.Unauthorized)}");
+    }
+
+    [Fact]
+    public async Task Removing_the_last_manager_needs_its_own_confirmation()
+    {
+        await using var site = await Site.StartAsync(Secure);
+        await site.CallAsync("POST session", new { user = Operator.Name, password = Operator.Password });
+        var removal = new { name = Operator.Name, mechanism = "Sha512", password = (string?)null };
+        var plan = await site.CallAsync("PUT users/plan", removal);
+        Assert.Null(plan["word"]);
+
+        await AlterAsync(site, ScramAlteration.Delete(Operator.Name, ScramMechanism.Sha256));
+        await AlterAsync(site, ScramAlteration.Delete(TestUser.Admin, ScramMechanism.Sha256));
+        await site.CallAsync("PUT users", new { name = TestUser.Admin, mechanism = "Sha512", password = (string?)null });
+        await site.UntilAsync("GET users", static users => users.AsArray().Count == 3);
+
+        var changed = (await site.CallAsync($"PUT users?{PlanTests.Shown(plan)}", removal, HttpStatusCode.Conflict))["plan"]!;
+        Assert.Equal(Operator.Name, (string?)changed["word"]);
+    }
+
+    private static async Task AlterAsync(Site site, ScramAlteration alteration) =>
+        (await site.Cluster.Admin.AlterUserScramCredentialsAsync([alteration])).EnsureSuccess();
+}
