@@ -1,5 +1,6 @@
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Plans;
 using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Diagnostics;
@@ -60,7 +61,7 @@ internal static class ConfigApi
         var unset =
             from key in call.Node is null ? [] : table.Definitions
             where key.Name.StartsWith("barnabas.", StringComparison.Ordinal) && !entries.ContainsKey(key.Name)
-            where table == ConfigTable.Broker || key.BrokerKey is not null
+            where table == ConfigTable.Broker ? key.Name != TopicRule.Family : key.BrokerKey is not null
             select new Fields
             {
                 ["name"] = key.Name,

@@ -65,9 +65,6 @@ public sealed class AccessScreenTests(ShopInBrowser shop)
         await tab.InspectAsync("users");
         await site.CallAsync("POST session", new { user = "alice", password = "a \"b\" \\c;" });
         await site.CallAsync("POST records/search?topic=orders", new { });
-        await tab.PressAsync("Remove alice, SCRAM-SHA-256");
-        await tab.ConfirmAsync("Remove");
-        await tab.MissAsync("alice");
 
         await tab.FollowAsync("ACLs");
         await tab.PressAsync($"Remove: {Rule}");
@@ -75,6 +72,12 @@ public sealed class AccessScreenTests(ShopInBrowser shop)
         await tab.MissAsync(Rule);
         await tab.SeeAsync("bob may write to topic orders");
         await site.CallAsync("POST records/search?topic=orders", new { }, HttpStatusCode.Forbidden);
+
+        await tab.FollowAsync("Users");
+        await tab.PressAsync("Remove alice, SCRAM-SHA-256");
+        await tab.ConfirmAsync("Remove");
+        await tab.MissAsync("alice");
+        await site.CallAsync("POST records/search?topic=orders", new { }, HttpStatusCode.Unauthorized);
         await tab.PressAsync("Sign out");
         await tab.SeeAsync("Sign in");
     }

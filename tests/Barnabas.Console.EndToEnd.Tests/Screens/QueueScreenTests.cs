@@ -44,7 +44,7 @@ public sealed class QueueScreenTests(ShopInBrowser shop)
         await tab.SeeAsync("Members 0");
         await tab.PressAsync("Reset offsets");
         await tab.ChooseAsync("Move to", "The end");
-        await tab.SeeAsync("Skips 150");
+        await tab.SeeAsync("0 150 Skips 51");
         await tab.ConfirmAsync("Reset");
         await tab.SeeAsync("Lag 0");
         await tab.SeeAsync("dlq.mail 1 record");

@@ -47,6 +47,18 @@ public sealed class UserTests
         Assert.Equal(Operator.Name, (string?)changed["word"]);
     }
 
+    [Fact]
+    public async Task A_password_for_a_mechanism_that_no_listener_offers_is_refused()
+    {
+        Dictionary<string, string> settings = new() { ["sasl.enabled.mechanisms"] = "PLAIN,SCRAM-SHA-512" };
+        await using var site = await Site.StartAsync(Secure with { Configuration = settings });
+        await site.CallAsync("POST session", new { user = Operator.Name, password = Operator.Password });
+
+        var refusal = await site.CallAsync("PUT users?shown={}", new { name = "new", mechanism = "Sha256", password = "x" }, HttpStatusCode.Conflict);
+
+        Assert.Contains("Choose SCRAM-SHA-512", (string?)refusal["error"]);
+    }
+
     private static async Task AlterAsync(Site site, ScramAlteration alteration) =>
         (await site.Cluster.Admin.AlterUserScramCredentialsAsync([alteration])).EnsureSuccess();
 }

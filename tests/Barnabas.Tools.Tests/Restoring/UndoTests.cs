@@ -56,6 +56,21 @@ public sealed class UndoTests
     }
 
     [Fact]
+    public async Task Without_an_address_undo_calls_the_listener_in_the_file()
+    {
+        await using var site = await LostCluster.StartAsync(1);
+        await site.Kafka.CreateTopicAsync("orders");
+        await site.WriteAsync(Orders, "a0");
+        await site.DeleteOrdersAsync();
+        string file = site.WriteConfiguration(1), text = await File.ReadAllTextAsync(file);
+        await File.WriteAllTextAsync(file, text.Replace("//127.0.0.1:0", $"//{site.Kafka.BootstrapServers}", StringComparison.Ordinal));
+
+        (await OurTool.RunAsync("undo", ["orders", "--yes", "--config", file])).Succeeded();
+
+        Assert.Equal(["a0"], await site.ReadAsync(Orders, static record => record.Key));
+    }
+
+    [Fact]
     public async Task Only_undo_replaces_a_topic_that_was_created_again_and_it_names_the_settings_that_it_drops()
     {
         await using var site = await LostCluster.StartAsync(1);

@@ -6,6 +6,9 @@ import { useResource } from "../page/live";
 import { parameter } from "../page/route";
 import { NewValue, Settings, type Setting } from "../page/settings";
 
+/** A cluster with eligible leader replicas refuses this setting for a single broker. */
+const ofAllBrokers = "min.insync.replicas";
+
 const Edit = ({ broker, setting }: { broker: string; setting: Setting }) => (
     <ChangeSetting kind="broker" target={broker} name={setting.name}>
         {({ scope, value }: Values) => (
@@ -15,7 +18,7 @@ const Edit = ({ broker, setting }: { broker: string; setting: Setting }) => (
                     label="Apply to"
                     name="scope"
                     options={{ [broker]: `Broker ${broker}`, ...(!setting.isPerBroker && { all: "All brokers" }) }}
-                    initial={setting.source === "DynamicDefaultBroker" ? "all" : broker}
+                    initial={!setting.isPerBroker && (setting.source === "DynamicDefaultBroker" || setting.name === ofAllBrokers) ? "all" : broker}
                     hint="The value applies at once, survives restarts, and overrides server.properties."
                 />
                 <Notice tone="warn">

@@ -3,7 +3,7 @@ import { change, url, type Figure } from "../page/api";
 import { Dialog, Field, Opens, type Values } from "../page/forms";
 import { Await, Facts, figure, Heading, link, Notice, Tabs, NoCommits } from "../page/layout";
 import { useResource } from "../page/live";
-import { href, parameter } from "../page/route";
+import { href, leavePage, parameter } from "../page/route";
 import { session } from "../page/session";
 import { amount, minor, Table, text } from "../page/table";
 import { count, number, spaced, total, visible } from "../page/words";
@@ -51,7 +51,7 @@ export function Group() {
     const lag = lags?.length ? total(lags) : null;
     const oldest = data?.offsets.filter((offset) => offset.ageMs !== null).sort((a, b) => b.ageMs! - a.ageMs!)[0];
     const remove = (
-        <Dialog title={`Delete ${group}?`} action="Delete" isDangerous submit={() => change("DELETE", path).then(() => (location.hash = "/groups"))}>
+        <Dialog title={`Delete ${group}?`} action="Delete" isDangerous submit={() => change("DELETE", path).then(() => leavePage("group", group))}>
             <p>This deletes the group's offsets. If its consumers return, they start where their auto.offset.reset says.</p>
         </Dialog>
     );

@@ -2,7 +2,7 @@ import { Events } from "../cluster/why";
 import { change, url, type Figure } from "../page/api";
 import { Dialog, Field, Opens } from "../page/forms";
 import { Facts, figure, Gaps, Heading, Lines, link, NoCommits, Outdated, Tabs } from "../page/layout";
-import { href } from "../page/route";
+import { href, leavePage } from "../page/route";
 import { session } from "../page/session";
 import { amount, minor, Table } from "../page/table";
 import { count, number, spaced, total, visible } from "../page/words";
@@ -118,7 +118,7 @@ const Delete = ({ group }: { group: string }) => (
         title={`Delete ${group}?`}
         action="Delete"
         isDangerous
-        submit={() => change("DELETE", url("group", { group })).then(() => (location.hash = "/groups"))}
+        submit={() => change("DELETE", url("group", { group })).then(() => leavePage("group", group))}
     >
         <p>
             The group forgets which records are settled. If its consumers return, they start where its <code>share.auto.offset.reset</code> says.

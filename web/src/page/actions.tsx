@@ -30,7 +30,8 @@ export class Action {
     isStopping = false;
     isCommitted = false;
     isInDialog = true;
-    result?: { tone: "good" | "bad"; content: ComponentChildren };
+    /** A result without a tone has advice, such as how to undo the action. */
+    result?: { tone?: "good" | "bad"; content: ComponentChildren };
 
     constructor(title: string) {
         this.title = title;
@@ -128,10 +129,13 @@ export const Actions = () => (
     </>
 );
 
-/** Results would otherwise pile up, or be shown to the next user. */
-export function forgetResults(tones = ["good", "bad"]) {
-    for (const action of actions) if (tones.includes(action.result?.tone ?? "")) action.end();
-}
+/** Only a plain success goes by itself, with the user's next step. */
+export const forgetSuccesses = () => actions.forEach((action) => action.result?.tone === "good" && action.end());
+
+/** The next user must not see them. */
+export const forgetResults = () => actions.forEach((action) => action.result && action.end());
+
+addEventListener("popstate", forgetSuccesses);
 
 // Closing the tab would end an action halfway, and nobody would see its result.
 addEventListener("beforeunload", (event) => [...actions].some((action) => !action.result) && event.preventDefault());

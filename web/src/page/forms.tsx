@@ -1,6 +1,6 @@
 import { render, type ComponentChildren, type VNode } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { Action, forgetResults, Progress, Report, useActions } from "./actions";
+import { Action, forgetSuccesses, Progress, Report, useActions } from "./actions";
 import { messageOf } from "./api";
 import { ClusterBadge, Notice, type Parent } from "./layout";
 import { session } from "./session";
@@ -133,7 +133,7 @@ export function Dialog({ title, action, isDangerous, isReady, submit, onValues, 
 
     async function run(values: Values) {
         if (running) return;
-        forgetResults(["good"]);
+        forgetSuccesses();
         const started = new Action(title.replace(/\?$/, ""));
         const isOpen = () => !!form.current?.closest("dialog")?.open;
         setRunning(started);
@@ -147,7 +147,7 @@ export function Dialog({ title, action, isDangerous, isReady, submit, onValues, 
             }
             const late = started.isStopping && !told?.title && "It was too late to cancel.";
             const content = [told?.title && <strong>{visible(told.title)}</strong>, told?.content ?? `${visible(started.title)}: done.`, late && <p>{late}</p>];
-            started.end(told || late || !isOpen() ? { tone: "good", content } : undefined);
+            started.end(told || late || !isOpen() ? { tone: told?.title ? undefined : "good", content } : undefined);
             close();
         } catch (failure) {
             setError(messageOf(failure));

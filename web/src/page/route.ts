@@ -9,9 +9,10 @@ export const parameter = (name: string) => current().searchParams.get(name) ?? "
 
 export const href = (page: string, query: Record<string, string>) => `#/${url(page, query)}`;
 
-/** Unlike a link, leaves an open dialog open. */
-export function showPage(page: string) {
-    history.pushState(null, "", `#/${page}`);
+/** Goes from the page of something deleted to its list, unless the user has left already. Unlike a link, leaves an open dialog open. */
+export function leavePage(kind: "topic" | "group" | "subject", name: string) {
+    if (page() !== kind || parameter(kind) !== name) return;
+    history.pushState(null, "", `#/${kind}s`);
     dispatchEvent(new Event("hashchange"));
 }
 

@@ -3,7 +3,7 @@ import { change, messageOf, url } from "../page/api";
 import { Dialog, Opens } from "../page/forms";
 import { Await, Badge, Notice } from "../page/layout";
 import { useAnswer } from "../page/live";
-import { parameter, setParameters } from "../page/route";
+import { leavePage, parameter, setParameters } from "../page/route";
 import { Table, text, type Column } from "../page/table";
 import { count, visible } from "../page/words";
 import { diff, folded } from "./diff";
@@ -45,7 +45,7 @@ export const Deletion = ({ what, isPermanent }: { what: string; isPermanent: boo
 function Delete({ subject, version: { version, isDeleted }, isLast }: { subject: string; version: Version; isLast: boolean }) {
     async function remove() {
         await change("DELETE", url("subject", { subject, version: `${version}` }), { isPermanent: isDeleted });
-        if (isDeleted && isLast) location.hash = "/subjects";
+        if (isDeleted && isLast) leavePage("subject", subject);
         else setParameters({ version: isDeleted ? "" : `${version}` });
     }
     return (

@@ -1,6 +1,6 @@
 import { Report } from "../page/actions";
 import { Confirm, topicWord } from "../page/confirm";
-import { page, parameter, showPage } from "../page/route";
+import { leavePage } from "../page/route";
 import { visible } from "../page/words";
 
 interface Deletion {
@@ -18,7 +18,7 @@ const removal = (topic: string) => ({ request: () => ({ query: { topic } }), wor
 
 export function Delete({ topic }: { topic: string }) {
     function done(deletion: Deletion) {
-        if (page() === "topic" && parameter("topic") === topic) showPage("topics");
+        leavePage("topic", topic);
         return adviceOf(`Deleted ${topic}`, deletion);
     }
     return <Confirm title={`Delete ${topic}?`} action="Delete" route="DELETE topic" done={done} {...removal(topic)} />;
