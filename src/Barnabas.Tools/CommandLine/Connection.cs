@@ -325,7 +325,8 @@ internal sealed class Connection
         string? servers = properties.GetValueOrDefault(ServersKey);
         if (name is null)
         {
-            return new Choice(null, HasDefaults ? servers ?? Profile.Variables(ServersVariable) ?? NodeServers() ?? DefaultServers : null, properties, isReadOnly);
+            servers = HasDefaults ? servers ?? Profile.Variables(ServersVariable) ?? NodeServers() ?? DefaultServers : null;
+            return new Choice(null, servers, properties, isReadOnly);
         }
 
         return new Choice(name, servers ?? throw new ToolException($"The profile {name} has no {ServersKey}: add it again."), properties, isReadOnly);

@@ -45,7 +45,11 @@ internal sealed class Confirmation(Connection connection)
                 throw new ToolException(refusal);
             }
 
-            run.Context.Error.WriteLines(plan.Warnings);
+            foreach (string warning in plan.Warnings)
+            {
+                run.Context.Error.WriteLine(warning);
+            }
+
             await RequireAsync(run, plan.Summary["This ".Length..^1]).ConfigureAwait(false);
             try
             {

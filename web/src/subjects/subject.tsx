@@ -2,7 +2,7 @@ import { change, url } from "../page/api";
 import { Dialog, Field, Opens } from "../page/forms";
 import { Await, Facts, Heading, link, Notice, Tabs } from "../page/layout";
 import { useAnswer, useResource } from "../page/live";
-import { href, parameter } from "../page/route";
+import { leavePage, parameter } from "../page/route";
 import { count } from "../page/words";
 import { Check, Register } from "./draft";
 import { Policy } from "./policy";
@@ -22,7 +22,7 @@ interface Description {
 function Delete({ subject, versions, isPermanent }: { subject: string; versions: number; isPermanent: boolean }) {
     async function remove() {
         await change("DELETE", url("subject", { subject }), { isPermanent });
-        if (isPermanent) location.hash = href("subjects", {});
+        if (isPermanent) leavePage("subject", subject);
     }
     return (
         <Dialog

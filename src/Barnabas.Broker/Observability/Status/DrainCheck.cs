@@ -1,7 +1,6 @@
 using Barnabas.Broker.Checks;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Status;
