@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
@@ -13,8 +14,8 @@ using DeadLetter = Barnabas.Client.Consuming.ConsumerRecord<byte[]?, byte[]?>;
 namespace Barnabas.Client.Redriving;
 
 /// <summary>
-/// Puts the records of a dead-letter topic back, for <c>barnabas redrive</c> and the console. The copies and the offsets of the group <see cref="Id"/> are
-/// committed in the same transactions, so a redrive continues where the last one ended, and fences one that still runs. The caller chooses the one topic that
+/// Puts the records of a dead-letter topic back, for <c>barnabas redrive</c> and the console. The copies and the progress in the group <see cref="Id"/> are
+/// committed in the same transactions, so a redrive leaves out what earlier ones have sent, and fences one that still runs. The caller chooses the one topic that
 /// is written to: headers never do, because they can be forged.
 /// </summary>
 /// <param name="admin">The user's admin client.</param>
@@ -28,7 +29,12 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     private const int RecordsPerTransaction = 500, BytesPerTransaction = 512 << 10, FetchBytes = 4 << 20;
 
     /// <summary>The id of both the group and the transactions. It lies within every prefix that the topic does.</summary>
-    public string Id { get; } = $"{topic}.barnabas-redrive";
+    public string Id { get; } = DeadLetterNames.GroupOf(topic);
+
+    public RedriveChoice Choice { get; init; } = new();
+
+    /// <summary>A plan ends early when it has searched for this long.</summary>
+    public TimeSpan MaxSearch { get; init; } = TimeSpan.MaxValue;
 
     /// <summary>A plan or a run ends early when it has this many records or bytes.</summary>
     public (long Records, long Bytes) Limit { get; init; } = (long.MaxValue, long.MaxValue);
@@ -39,26 +45,44 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     /// <summary>The number of records whose transactions have committed. It stays valid after a failure.</summary>
     public long Copied { get; private set; }
 
-    /// <summary>Reads the records that wait to be put back, up to the present end of the topic. Changes nothing.</summary>
+    /// <summary>Reads the chosen records, up to the present end of the topic. Changes nothing.</summary>
     public async Task<RedrivePlan> PlanAsync(CancellationToken cancellation)
     {
         RedrivePlan plan = new(topic);
-        var (ranges, committed) = await FindRangesAsync(ends: null, cancellation).ConfigureAwait(false);
-        long expiredMs = (options.Time.GetUtcNow() - RedrivePlan.OffsetRetention).ToUnixTimeMilliseconds(), bytes = 0;
-        await foreach (DeadLetter record in DeadLetterReader.ReadAsync(ConsumerOptions(), ranges, cancellation).ConfigureAwait(false))
+        PartitionState[] partitions = await FindAsync(isStable: false, cancellation).ConfigureAwait(false);
+        long began = options.Time.GetTimestamp(), bytes = 0;
+        await foreach (var (record, from, isChosen) in ReadAsync(partitions, ends: null, cancellation).ConfigureAwait(false))
         {
-            if (plan.Records >= Limit.Records || bytes >= Limit.Bytes)
+            bool isFull = isChosen && (plan.Records >= Limit.Records || bytes >= Limit.Bytes);
+            if (isFull || options.Time.GetElapsedTime(began) > MaxSearch)
             {
                 plan.IsCut = true;
                 break;
             }
 
-            plan.Add(record, isOld: record.Timestamp < expiredMs && !committed.ContainsKey(record.TopicPartition));
-            bytes += SizeOf(record);
+            RedriveProgress progress = partitions[record.Partition].Progress;
+            if (isChosen && LacksCopy(record))
+            {
+                plan.WithoutCopy++;
+            }
+            else if (isChosen)
+            {
+                bool wasSent = progress.Contains(record.Offset);
+                plan.Add(record, isOld: !wasSent && record.Timestamp < progress.UnknownBeforeMs);
+                plan.Repeated += wasSent ? 1 : 0;
+                progress.AddSent(from, record.Offset + 1);
+                bytes += SizeOf(record);
+            }
         }
 
+        // A choice that cannot be remembered is refused before anything is sent.
+        _ = OffsetsOf(partitions);
         return plan;
     }
+
+    /// <summary>What has been put back of each partition.</summary>
+    public async Task<IEnumerable<RedriveProgress>> ProgressAsync(CancellationToken cancellation) =>
+        (await FindAsync(isStable: false, cancellation).ConfigureAwait(false)).Select(static partition => partition.Progress);
 
     /// <summary>Checks that a topic exists and that the user may write to it.</summary>
     /// <exception cref="KafkaException">Records cannot be put there.</exception>
@@ -77,7 +101,7 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         }
     }
 
-    /// <summary>Copies the keys, values and headers of the records that wait before <paramref name="ends"/>.</summary>
+    /// <summary>Copies the keys, values and headers of the chosen records before <paramref name="ends"/>.</summary>
     /// <param name="ends">The <see cref="RedrivePlan.Ends"/> of a plan.</param>
     /// <param name="target">The topic to write to.</param>
     /// <param name="cancellation">Takes effect between transactions, because consumers with read_uncommitted would see the copies of an aborted one.</param>
@@ -96,11 +120,16 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         await producer.InitTransactionsAsync(cancellation).ConfigureAwait(false);
 
         // Only now are the offsets final: an earlier redrive is fenced, and its last transaction has ended.
-        var (ranges, offsets) = await FindRangesAsync(ends, cancellation).ConfigureAwait(false);
+        PartitionState[] partitions = await FindAsync(isStable: true, cancellation).ConfigureAwait(false);
         List<DeadLetter> batch = [];
         long batchBytes = 0, bytes = 0;
-        await foreach (DeadLetter record in DeadLetterReader.ReadAsync(ConsumerOptions(), ranges, cancellation).ConfigureAwait(false))
+        await foreach (var (record, from, isChosen) in ReadAsync(partitions, ends, cancellation).ConfigureAwait(false))
         {
+            if (!isChosen || LacksCopy(record))
+            {
+                continue;
+            }
+
             if (Copied + batch.Count >= Limit.Records || bytes >= Limit.Bytes)
             {
                 break;
@@ -110,16 +139,57 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
             long size = SizeOf(record);
             if (batch.Count == RecordsPerTransaction || batchBytes + size > BytesPerTransaction)
             {
-                await CopyAsync(producer, batch, target, offsets).ConfigureAwait(false);
+                await CopyAsync(producer, batch, target, partitions).ConfigureAwait(false);
                 batchBytes = 0;
             }
 
+            RedriveProgress progress = partitions[record.Partition].Progress;
+            progress.AddSent(from, record.Offset + 1);
+            progress.UnknownBeforeMs = Choice.IsPartial ? progress.UnknownBeforeMs : 0;
             batch.Add(record);
             (batchBytes, bytes) = (batchBytes + size, bytes + size);
         }
 
-        await CopyAsync(producer, batch, target, offsets).ConfigureAwait(false);
+        await CopyAsync(producer, batch, target, partitions).ConfigureAwait(false);
     }
+
+    /// <summary>Sends a record in place of one dead letter, which then counts as put back.</summary>
+    /// <param name="producer">A new producer with the transactional id <see cref="Id"/>.</param>
+    /// <param name="letter">Where the dead letter is.</param>
+    /// <param name="send">Sends the record with that producer.</param>
+    /// <param name="cancellation">Takes effect only before the transaction.</param>
+    /// <returns>Null if nothing was sent, because the dead letter was put back before and <see cref="Choice"/> does not repeat records.</returns>
+    public async Task<RecordMetadata?> ReplaceAsync(
+        KafkaProducer<byte[]?, byte[]?> producer, (int Partition, long Offset) letter, Func<Task<RecordMetadata>> send, CancellationToken cancellation)
+    {
+        await producer.InitTransactionsAsync(cancellation).ConfigureAwait(false);
+        PartitionState[] partitions = await FindAsync(isStable: true, cancellation).ConfigureAwait(false);
+        if (partitions.ElementAtOrDefault(letter.Partition) is not { } found || letter.Offset < found.First || letter.Offset >= found.End)
+        {
+            throw new KafkaException(ErrorCode.OffsetOutOfRange, $"Partition {letter.Partition} of {topic} has no committed offset {letter.Offset}.");
+        }
+
+        if (found.Progress.Contains(letter.Offset) && !Choice.Again)
+        {
+            return null;
+        }
+
+        found.Progress.AddSent(letter.Offset, letter.Offset + 1);
+        await using var transaction = producer.BeginTransaction();
+        await transaction.SendOffsetsAsync(OffsetsOf(partitions), new(Id), CancellationToken.None).ConfigureAwait(false);
+        RecordMetadata place = await send().ConfigureAwait(false);
+        await transaction.CommitAsync(CancellationToken.None).ConfigureAwait(false);
+        return place;
+    }
+
+    private static bool LacksCopy(DeadLetter record) =>
+        record is { Key: null, Value: null } && DeadLetterNames.MeanNoCopy(record.Headers.Select(static header => header.Key));
+
+    /// <summary>Repeats the offsets of partitions that have not changed, which keeps them from expiring.</summary>
+    private static Dictionary<TopicPartition, OffsetAndMetadata> OffsetsOf(PartitionState[] partitions) => partitions
+        .Select(static partition => partition.Progress)
+        .Where(static progress => progress.IsUsed)
+        .ToDictionary(static progress => progress.Partition, static progress => progress.Save());
 
     /// <summary>A dead letter may have fitted only with its codec. A large one without a codec may need one for its target.</summary>
     private static CompressionCodec CodecOf(DeadLetter record) =>
@@ -128,22 +198,20 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     private static long SizeOf(DeadLetter record) =>
         (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0) + record.Headers.Sum(static header => 2L + header.Key.Length + (header.Value?.Length ?? 0));
 
-    /// <summary>Copies a batch in one transaction, and empties it. Repeats the offsets of the other partitions, which keeps them from expiring.</summary>
-    private async Task CopyAsync(
-        KafkaProducer<byte[]?, byte[]?> producer, List<DeadLetter> batch, string target, Dictionary<TopicPartition, OffsetAndMetadata> offsets)
+    /// <summary>Copies a batch in one transaction, and empties it.</summary>
+    private async Task CopyAsync(KafkaProducer<byte[]?, byte[]?> producer, List<DeadLetter> batch, string target, PartitionState[] partitions)
     {
         if (batch.Count == 0)
         {
             return;
         }
 
-        batch.ForEach(record => offsets[record.TopicPartition] = new(record.Offset + 1));
         try
         {
             await using var transaction = producer.BeginTransaction();
 
             // The offsets go first, so that nothing is written for a user who may not commit them.
-            await transaction.SendOffsetsAsync(offsets, new(Id)).ConfigureAwait(false);
+            await transaction.SendOffsetsAsync(OffsetsOf(partitions), new(Id)).ConfigureAwait(false);
             CompressionCodec codec = CodecOf(batch.MaxBy(SizeOf)!);
             var copies = batch.Select(
                 record => new ProducerRecord<byte[]?, byte[]?>(target, null, null, record.Key, record.Value, new Headers(record.Headers)));
@@ -160,20 +228,51 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         batch.Clear();
     }
 
-    /// <summary>Finds the offsets between the last redrive and the end of each partition. With <paramref name="ends"/>, waits for stable offsets.</summary>
-    private async Task<(List<(TopicPartition, long, long)> Ranges, Dictionary<TopicPartition, OffsetAndMetadata> Committed)> FindRangesAsync(
-        IReadOnlyDictionary<int, long>? ends, CancellationToken cancellation)
+    /// <summary>
+    /// Reads the records that may be chosen. No record waits between From and a record's offset, so markers, aborted records and
+    /// dead letters without a copy leave no holes in the progress.
+    /// </summary>
+    private async IAsyncEnumerable<(DeadLetter Record, long From, bool IsChosen)> ReadAsync(
+        PartitionState[] partitions, IReadOnlyDictionary<int, long>? ends, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        (TopicPartition Partition, long Start, long End)[] ranges =
+        [
+            .. from state in partitions
+               let id = state.Progress.Partition
+               let end = Math.Min(state.End, ends?.GetValueOrDefault(id.Partition) ?? long.MaxValue)
+               let range = Choice.Narrow(id.Partition, Choice.Again ? state.First : state.Progress.Start, end)
+               select (id, range.Start, range.End),
+        ];
+        long[] froms = Array.ConvertAll(ranges, static range => range.Start);
+        await foreach (DeadLetter record in DeadLetterReader.ReadAsync(ConsumerOptions(), ranges, cancellation).ConfigureAwait(false))
+        {
+            bool wasSent = partitions[record.Partition].Progress.Contains(record.Offset);
+            bool isChosen = (Choice.Again || !wasSent) && Choice.Takes(record);
+            yield return (record, froms[record.Partition], isChosen);
+            if (!isChosen && !wasSent && !LacksCopy(record))
+            {
+                froms[record.Partition] = record.Offset + 1;
+            }
+        }
+    }
+
+    /// <summary>With <paramref name="isStable"/>, waits for the offsets of an open transaction.</summary>
+    private async Task<PartitionState[]> FindAsync(bool isStable, CancellationToken cancellation)
     {
         int count = (await DescribeAsync(topic, cancellation).ConfigureAwait(false)).Partitions.Length;
         TopicPartition[] partitions = [.. Enumerable.Range(0, count).Select(index => new TopicPartition(topic, index))];
-        var committed = await CommittedAsync(partitions, isStable: ends is not null, cancellation).ConfigureAwait(false);
+        var (committed, earlier) = await CommittedAsync(partitions, isStable, cancellation).ConfigureAwait(false);
         var first = await ListAsync(OffsetSpec.Earliest).ConfigureAwait(false);
         var last = await ListAsync(OffsetSpec.Latest).ConfigureAwait(false);
-        var ranges = partitions.Select(partition => (
-            partition,
-            Math.Max(first[partition].Offset, committed.GetValueOrDefault(partition)?.Offset ?? 0),
-            Math.Min(last[partition].Offset, ends?.GetValueOrDefault(partition.Partition) ?? long.MaxValue)));
-        return ([.. ranges], committed);
+        long expiredMs = (options.Time.GetUtcNow() - RedrivePlan.OffsetRetention).ToUnixTimeMilliseconds();
+        return Array.ConvertAll(partitions, partition =>
+        {
+            RedriveProgress progress = (committed.GetValueOrDefault(partition) ?? earlier.GetValueOrDefault(partition)) is { } offset
+                ? RedriveProgress.Of(partition, offset)
+                : new RedriveProgress(partition) { UnknownBeforeMs = Math.Max(expiredMs, 0) };
+            progress.Add(0, Math.Max(first[partition].Offset, earlier.GetValueOrDefault(partition)?.Offset ?? 0));
+            return new PartitionState(first[partition].Offset, last[partition].Offset, progress);
+        });
 
         async Task<IReadOnlyDictionary<TopicPartition, ListedOffset>> ListAsync(OffsetSpec spec) => (await admin.ListOffsetsAsync(
             partitions.ToDictionary(static partition => partition, _ => spec),
@@ -181,12 +280,13 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
             cancellation).ConfigureAwait(false)).EnsureSuccess();
     }
 
-    private async Task<Dictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(TopicPartition[] partitions, bool isStable, CancellationToken cancellation)
+    /// <summary>The tools of release 0.9 have another group, and may still run between two redrives of this release.</summary>
+    private async Task<(Dictionary<TopicPartition, OffsetAndMetadata> Own, Dictionary<TopicPartition, OffsetAndMetadata> Earlier)> CommittedAsync(
+        TopicPartition[] partitions, bool isStable, CancellationToken cancellation)
     {
         try
         {
-            var offsets = await OfGroupAsync(Id).ConfigureAwait(false);
-            return offsets.Count > 0 ? offsets : await OfEarlierReleaseAsync().ConfigureAwait(false);
+            return (await OfGroupAsync(Id).ConfigureAwait(false), await OfEarlierReleaseAsync().ConfigureAwait(false));
         }
         catch (KafkaException refused) when (refused.Code == ErrorCode.GroupAuthorizationFailed)
         {
@@ -197,7 +297,7 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         {
             try
             {
-                return await OfGroupAsync($"barnabas-redrive.{topic}").ConfigureAwait(false);
+                return await OfGroupAsync(DeadLetterNames.EarlierGroupOf(topic)).ConfigureAwait(false);
             }
             catch (KafkaException refused) when (refused.Code == ErrorCode.GroupAuthorizationFailed)
             {
@@ -233,4 +333,7 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         // A poll copies all its records before any of them counts towards the limit.
         MaxPollRecords = 1,
     });
+
+    /// <summary>A partition's first offset, its last stable offset, and what has been put back.</summary>
+    private sealed record PartitionState(long First, long End, RedriveProgress Progress);
 }

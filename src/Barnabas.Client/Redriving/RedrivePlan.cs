@@ -3,11 +3,10 @@ using Barnabas.Client.Records;
 
 namespace Barnabas.Client.Redriving;
 
-/// <summary>A summary of the dead letters that have not been put back yet. Its size is bounded, whatever their headers hold.</summary>
+/// <summary>A summary of the dead letters that a redrive would put back. Its size is bounded, whatever their headers hold.</summary>
 /// <param name="topic">The dead-letter topic.</param>
 internal sealed class RedrivePlan(string topic)
 {
-    private const string DeadLetterSuffix = ".dead-letter";
     private const int MaxKinds = 20, MaxText = 249;
 
     /// <summary>The default of <c>offsets.retention.minutes</c>.</summary>
@@ -19,7 +18,9 @@ internal sealed class RedrivePlan(string topic)
     /// The topic from which the hosted consumer reads the dead letters that are put back. It follows from the name of the dead-letter topic; null if that has
     /// another form.
     /// </summary>
-    public string? DefaultTarget { get; } = topic.EndsWith(DeadLetterSuffix, StringComparison.Ordinal) ? $"{topic[..^DeadLetterSuffix.Length]}.redrive" : null;
+    public string? DefaultTarget { get; } = topic.EndsWith(DeadLetterNames.DeadLetter, StringComparison.Ordinal)
+        ? topic[..^DeadLetterNames.DeadLetter.Length] + DeadLetterNames.Redrive
+        : null;
 
     /// <summary>For each partition, the offset before which the redrive stops.</summary>
     public Dictionary<int, long> Ends { get; } = [];
@@ -32,6 +33,12 @@ internal sealed class RedrivePlan(string topic)
     /// <summary>The records that are so old that an earlier redrive may have put them back, and its offsets have expired since.</summary>
     public long Old { get; private set; }
 
+    /// <summary>Those of the <see cref="Records"/> that were put back before.</summary>
+    public long Repeated { get; set; }
+
+    /// <summary>The chosen dead letters that are left out, because a broker has written them without a copy of the failed record.</summary>
+    public long WithoutCopy { get; set; }
+
     /// <summary>Whether the limit of the plan was reached, so that more records may wait behind its ends.</summary>
     public bool IsCut { get; set; }
 
@@ -41,8 +48,10 @@ internal sealed class RedrivePlan(string topic)
 
     public void Add(ConsumerRecord<byte[]?, byte[]?> record, bool isOld)
     {
-        string? named = record.Headers.GetText("barnabas-redrive-topic") ?? record.Headers.GetText("barnabas-original-topic");
-        var kind = (Printable(record.Headers.GetText("barnabas-exception-type")), Printable(named));
+        string? named = record.Headers.GetText("barnabas-redrive-topic") ?? record.Headers.GetText("barnabas-original-topic")
+            ?? record.Headers.GetText("__dlq.errors.topic");
+        string? failure = record.Headers.GetText("barnabas-exception-type") ?? record.Headers.GetText("__dlq.errors.message");
+        var kind = (Printable(failure), Printable(named));
         if (_kinds.Count >= MaxKinds && !_kinds.ContainsKey(kind))
         {
             kind = ("(others)", "(others)");

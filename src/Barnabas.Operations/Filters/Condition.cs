@@ -5,6 +5,9 @@ namespace Barnabas.Operations.Filters;
 /// <summary>A filter or a part of it: how it judges a record, and what that means in words. Immutable.</summary>
 internal sealed record Condition(Func<RecordView, Verdict> Judge, string Meaning, bool IsCompound = false)
 {
+    /// <summary>Judges by the key alone. Unknown if other parts of a record decide.</summary>
+    public Func<RecordView, Verdict> JudgeKey { get; init; } = static _ => Verdict.Unknown;
+
     private string Bracketed => IsCompound ? $"({Meaning})" : Meaning;
 
     public static Verdict Of(bool holds) => holds ? Verdict.Yes : Verdict.No;
@@ -27,20 +30,24 @@ internal sealed record Condition(Func<RecordView, Verdict> Judge, string Meaning
 
     public static Condition Any(Condition[] parts) => Join(parts, "or", Verdict.Yes);
 
-    public static Condition Not(Condition inner) => new(record => Negate(inner.Judge(record)), $"not ({inner.Meaning})");
+    public static Condition Not(Condition inner) =>
+        new(record => Negate(inner.Judge(record)), $"not ({inner.Meaning})") { JudgeKey = record => Negate(inner.JudgeKey(record)) };
 
     private static Verdict Negate(Verdict verdict) => (Verdict)(-(int)verdict);
 
     private static Condition Join(Condition[] parts, string word, Verdict decisive)
     {
-        return parts is [var only] ? only : new(JudgeEach, string.Join($" {word} ", parts.Select(static part => part.Bracketed)), IsCompound: true);
+        string meaning = string.Join($" {word} ", parts.Select(static part => part.Bracketed));
+        return parts is [var only]
+            ? only
+            : new(record => JudgeEach(record, isByKey: false), meaning, IsCompound: true) { JudgeKey = record => JudgeEach(record, isByKey: true) };
 
-        Verdict JudgeEach(RecordView record)
+        Verdict JudgeEach(RecordView record, bool isByKey)
         {
             var result = Negate(decisive);
             foreach (var part in parts)
             {
-                var verdict = part.Judge(record);
+                var verdict = isByKey ? part.JudgeKey(record) : part.Judge(record);
                 if (verdict == decisive)
                 {
                     return verdict;

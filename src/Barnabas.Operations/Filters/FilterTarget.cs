@@ -25,7 +25,7 @@ internal sealed class FilterTarget(string name, bool isKey, string? header, Json
     /// <summary>A field or a header that is missing counts as null.</summary>
     public Condition IsNull(bool isNegated)
     {
-        var exists = new Condition(
+        Condition exists = ConditionOf(
             field is not null ? record => Search(record, null)
             : _header is not null ? record => Condition.Of(HasHeader(record, static (_, value) => value is not null))
             : record => Condition.Of(!PartOf(record).IsNull),
@@ -40,7 +40,7 @@ internal sealed class FilterTarget(string name, bool isKey, string? header, Json
         Comparison test = new(sign, operand), equal = new("=", operand);
         if (field is not null)
         {
-            return new(record => Search(record, test), meaning);
+            return ConditionOf(record => Search(record, test), meaning);
         }
 
         // Null is not the empty text, but it does not differ from it either: value!="" asks for records that have something in them.
@@ -62,7 +62,7 @@ internal sealed class FilterTarget(string name, bool isKey, string? header, Json
             ":" or "=" or "==" => part => Condition.Holds(part, test),
             _ => part => test.Holds(part.TryGetText(out var text) ? text : part.Bytes),
         };
-        return new(Judge, meaning);
+        return ConditionOf(Judge, meaning);
 
         Verdict Judge(RecordView record)
         {
@@ -79,6 +79,9 @@ internal sealed class FilterTarget(string name, bool isKey, string? header, Json
             return Condition.Of(holds);
         }
     }
+
+    private Condition ConditionOf(Func<RecordView, Verdict> judge, string meaning) =>
+        isKey && _header is null ? new(judge, meaning) { JudgeKey = judge } : new(judge, meaning);
 
     private RecordPart PartOf(RecordView record) => isKey ? record.Key : record.Value;
 

@@ -58,6 +58,9 @@ internal sealed class RecordFilter
 
     public Verdict Judge(RecordView record) => _root?.Judge(record) ?? Verdict.Yes;
 
+    /// <summary>Whether no record with this record's key can match, whatever its value and headers are.</summary>
+    public bool ExcludesKey(RecordView record) => _root?.JudgeKey(record) == Verdict.No;
+
     private static OperationException TooLarge() => new($"A filter may have at most {MaxConditions} conditions and {MaxText} characters.");
 
     /// <summary>A decoded key also matches as JSON, whatever the spaces and escapes, and with the quotes of a string.</summary>
@@ -75,7 +78,8 @@ internal sealed class RecordFilter
             return exact;
         }
 
-        return exact with { Judge = record => record.Key.IsDecoded && record.Key.Json.SequenceEqual(json.WrittenSpan) ? Verdict.Yes : exact.Judge(record) };
+        return new Condition(
+            record => record.Key.IsDecoded && record.Key.Json.SequenceEqual(json.WrittenSpan) ? Verdict.Yes : exact.Judge(record), exact.Meaning);
     }
 
     private Condition ReadOr(FilterToken? after, int depth)

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Records;
+using Barnabas.Memory;
 using Barnabas.Operations.Decoding;
 using Barnabas.Operations.Records;
 using Barnabas.Protocol.Records;
@@ -27,6 +28,12 @@ internal sealed class RecordMatcher(RecordFilter filter, Func<RegistryCall?> reg
     /// <summary>Receives a line about the first record that the filter cannot judge.</summary>
     public required Action<string> OnWarning { get; init; }
 
+    /// <summary>Ends the message about a registry that has failed.</summary>
+    public string OutageAdvice { get; init; } = "--raw filters the bytes.";
+
+    /// <summary>Counts the parsed schemas, in a server.</summary>
+    public MemoryLease? Memory { get; init; }
+
     public bool HasMatched { get; private set; }
 
     /// <exception cref="OperationException">The registry has failed, so records that match would be missed.</exception>
@@ -38,7 +45,7 @@ internal sealed class RecordMatcher(RecordFilter filter, Func<RegistryCall?> reg
         if (_schemas?.Outage is { } outage)
         {
             throw new OperationException(
-                $"Stopped at offset {record.Offset} of {record.TopicPartition}. {outage.TrimEnd('.')}. --raw filters the bytes.");
+                $"Stopped at offset {record.Offset} of {record.TopicPartition}. {outage.TrimEnd('.')}. {OutageAdvice}");
         }
 
         if (verdict == Verdict.Unknown && !_hasWarned)
@@ -62,7 +69,8 @@ internal sealed class RecordMatcher(RecordFilter filter, Func<RegistryCall?> reg
     {
         if (_decoding is null || _schemas!.IsExhausted)
         {
-            _schemas = new TopicSchemas(registry(), topic, time, cancellation);
+            _schemas?.Release();
+            _schemas = new TopicSchemas(registry(), topic, time, cancellation) { Memory = Memory };
             _decoding = new RecordView(_schemas) { IsUnlimited = true };
         }
 

@@ -69,6 +69,49 @@ public sealed class RedriveToolTests(SecureCluster secure) : IClassFixture<Secur
     }
 
     [Fact]
+    public async Task Chosen_records_are_put_back_once_also_after_an_interruption()
+    {
+        string[] values = [.. Enumerable.Range(0, 1200).Select(static number => $"{(number % 2 == 0 ? "even" : "odd")}{number}")];
+        await AddAsync([.. values.Select(Letter)]);
+        Assert.Contains("such as 0:17", (await RunAsync("--execute --records 7")).Failed().Error);
+        Assert.Contains($"Put 2 records into {Target}.", (await RunAsync("--execute --records 0:7,0:10")).Succeeded().Lines);
+        Assert.Contains("Left out 1 of --records", (await RunAsync("--execute --records 0:7")).Succeeded().Error);
+
+        Kafka.Replies.Next(ApiKey.EndTxn, FakeReply.After(TimeSpan.Zero));
+        Kafka.Replies.Next(ApiKey.EndTxn, FakeReply.Answer(new EndTxnResponse { ErrorCode = ErrorCode.ProducerFenced }));
+        Assert.Contains("after 500 records", (await RunAsync("--execute --filter value:odd")).Failed().Error);
+        Assert.Contains($"Put 99 records into {Target}.", (await RunAsync("--execute --filter value:odd")).Succeeded().Lines);
+        Assert.Contains($"Put 599 records into {Target}.", (await RunAsync("--execute")).Succeeded().Lines);
+        (await RunAsync("--execute --records 0:7 --again")).Succeeded();
+
+        Assert.Equal(values.Append("odd7").Order(), (await CopiesAsync()).Select(static copy => copy.Value).Order());
+    }
+
+    [Fact]
+    public async Task Records_that_an_earlier_release_has_put_back_in_between_are_left_out()
+    {
+        await AddAsync(Letter("a"), Letter("b"), Letter("c"), Letter("d"), Letter("e"));
+        (await RunAsync("--execute --records 0:0 0:3")).Succeeded();
+        Dictionary<Client.TopicPartition, OffsetAndMetadata> offsets = new() { [new(DeadLetters, 0)] = new(2) };
+        (await Kafka.Admin.AlterConsumerGroupOffsetsAsync($"barnabas-redrive.{DeadLetters}", offsets)).EnsureSuccess();
+
+        (await RunAsync("--execute")).Succeeded();
+
+        Assert.Equal(["a", "d", "c", "e"], (await CopiesAsync()).Select(static copy => copy.Value));
+    }
+
+    [Fact]
+    public async Task A_brokers_dead_letter_without_a_copy_is_never_sent()
+    {
+        await AddAsync(new ProducerRecord<string, string?>(DeadLetters, 0, null, null!, null, new() { { "__dlq.errors.offset", "4" } }));
+        Assert.Contains("1 dead letter without a copy", (await RunAsync($"--execute --to {Target}")).Failed().Error);
+
+        await AddAsync(Letter("whole"));
+        Assert.Contains("1 dead letter without a copy", (await RunAsync("--execute")).Succeeded().Error);
+        Assert.Equal("whole", Assert.Single(await CopiesAsync()).Value);
+    }
+
+    [Fact]
     public async Task Redrive_stops_at_the_end_that_it_saw_and_skips_what_another_one_has_put_back_since()
     {
         await AddAsync(Letter("first"));

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Redriving;
 
 namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 
@@ -13,7 +14,7 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 internal sealed partial class FailureTopics
 {
     private const int MaxNameLength = 249;
-    private const string DeadLetter = ".dead-letter", Redrive = ".redrive";
+    private const string DeadLetter = DeadLetterNames.DeadLetter, Redrive = DeadLetterNames.Redrive;
 
     private readonly string _group;
     private readonly IReadOnlyList<TimeSpan> _delays;
@@ -171,6 +172,5 @@ internal sealed partial class FailureTopics
 
     private string StemOf(string source) => StemOf(source, _underGroup.ContainsKey(source));
 
-    /// <summary>Without "from", the group <c>a</c> of the topic <c>b</c> would get the topics of the group <c>b</c> of the topic <c>a</c>.</summary>
-    private string StemOf(string source, bool isUnderGroup) => isUnderGroup ? $"{_group}.from.{source}" : $"{source}.{_group}";
+    private string StemOf(string source, bool isUnderGroup) => DeadLetterNames.StemOf(source, _group, isUnderGroup);
 }
