@@ -3,6 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
 using Barnabas.Operations.Offsets;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Tools.Consuming;
@@ -10,12 +11,20 @@ namespace Barnabas.Tools.Consuming;
 /// <summary>The offsets between which <c>barnabas consume</c> reads each partition. Immutable.</summary>
 internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> Starts, IReadOnlyDictionary<TopicPartition, long> Ends)
 {
+    /// <summary>From this many offsets on, the user hears why the command goes on after its last record.</summary>
+    private const int NotableOffsets = 1_000_000;
+
     private long? Since { get; init; }
 
-    /// <summary>A partition begins at its first record from <paramref name="since"/> on, and ends before its first one after the other time.</summary>
+    private long? Until { get; init; }
+
+    /// <summary>
+    /// A partition begins at its first record from <paramref name="since"/> on. Brokers index only
+    /// ascending times, so it is read to its end. Only a group stops at its first record after the other time, because it would commit that record.
+    /// </summary>
     public static async Task<ConsumeRange> FindAsync(
         Invocation run, IAdminClient admin, TopicPartition[] partitions, IsolationLevel isolation, long? since, long? until,
-        IReadOnlyDictionary<TopicPartition, int>? leaders = null)
+        bool isGroup, IReadOnlyDictionary<TopicPartition, int>? leaders = null)
     {
         var all = new OffsetLookup(admin, new ListOffsetsOptions { Leaders = leaders }, run.Cancellation);
         var visible = new OffsetLookup(admin, new ListOffsetsOptions { IsolationLevel = isolation, Leaders = leaders }, run.Cancellation);
@@ -25,11 +34,14 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
             FindOrEndAsync(since is { } first ? OffsetSpec.ForTimestamp(first) : OffsetSpec.Earliest)).ConfigureAwait(false);
         var stable = found[0];
         var starts = found[1];
-        var ends = until is { } last ? await FindOrEndAsync(OffsetSpec.ForTimestamp(last + 1)).ConfigureAwait(false) : written;
-        if (partitions.Any(id => ends[id] < written[id]))
+        var cuts = until is { } last ? await FindOrEndAsync(OffsetSpec.ForTimestamp(last + 1)).ConfigureAwait(false) : written;
+        var ends = isGroup ? cuts : written;
+        long behind = partitions.Sum(id => written[id] - cuts[id]);
+        if (behind > (isGroup ? 0 : NotableOffsets))
         {
-            // Brokers index only ascending times, so nothing but reading all the rest could tell.
-            run.Context.Error.WriteLine("Each partition ends at its first later record. If timestamps are out of order, use --until end.");
+            run.Context.Error.WriteLine(isGroup
+                ? "With a group, each partition ends at its first later record. Records with earlier timestamps behind it stay unread."
+                : $"Timestamps may be out of order, so the {Wording.Count(behind, "offset")} from the first later record on are searched too.");
         }
 
         foreach (TopicPartition held in partitions.Where(id => stable[id] < ends[id]))
@@ -38,7 +50,7 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
             run.Context.Error.WriteLine($"An open transaction holds {held} back from offset {stable[held]} on; --uncommitted reads past it.");
         }
 
-        return new ConsumeRange(starts, ends) { Since = since };
+        return new ConsumeRange(starts, ends) { Since = since, Until = until };
 
         async Task<Dictionary<TopicPartition, long>> FindOrEndAsync(OffsetSpec spec) =>
             (await all.FindAsync(partitions, spec).ConfigureAwait(false)).ToDictionary(
@@ -57,6 +69,8 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
             ? this with { Starts = new Dictionary<TopicPartition, long> { [only] = offset } }
             : throw new ToolException($"{only} has no offset {offset}: it starts at {Starts[only]}, and ends at {Ends[only]}.");
     }
+
+    public bool IsTooNew(ConsumerRecord<byte[]?, byte[]?> record) => record.Timestamp > Until;
 
     /// <summary>Timestamps need not ascend. A record that arrives during the run is new, whatever its producer's clock says.</summary>
     public bool IsTooOld(ConsumerRecord<byte[]?, byte[]?> record) =>

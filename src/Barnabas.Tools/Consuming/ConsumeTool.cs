@@ -105,7 +105,7 @@ internal sealed class ConsumeTool : Tool
         RecordFilter? filter = run.Has(Filter) || run.Has(Key) ? new RecordFilter(run.All(Filter), run.Get(Key)) : null;
         long? since = run.Get(Since) is { } first and not "start" ? TimeArguments.Past(Since.Name, first, run.Context.NowMs) : null;
 
-        // A search for now would stop at the first record of a producer whose clock is ahead.
+        // A search for now would leave out the records of a producer whose clock is ahead.
         long? until = run.Get(Until) is { } last and not (End or "now") ? TimeArguments.Past(Until.Name, last, run.Context.NowMs, End) : null;
         if (since > until)
         {
@@ -127,7 +127,8 @@ internal sealed class ConsumeTool : Tool
         }
 
         var leaders = TopicDescriptionCalls.LeadersOf(topic);
-        ConsumeRange range = await ConsumeRange.FindAsync(run, admin, partitions, options.IsolationLevel, since, until, leaders).ConfigureAwait(false);
+        ConsumeRange range = await ConsumeRange.FindAsync(run, admin, partitions, options.IsolationLevel, since, until, run.Has(Group), leaders)
+            .ConfigureAwait(false);
         await admin.DisposeAsync().ConfigureAwait(false);
         range = run.Get(Offset) is { } offset ? range.From(offset) : range;
         missed.Promised = Follows(run) ? null : range;
@@ -145,7 +146,10 @@ internal sealed class ConsumeTool : Tool
         Predicate<ConsumerRecord<byte[]?, byte[]?>> matches = record => !range.IsTooOld(record) && matcher?.Matches(record) != false;
 
         // A record that does not match still replaces its key's value.
-        var reader = new RangeReader(consumer, options, missed, run.Cancellation) { IsWanted = record => isLatest || matches(record) };
+        var reader = new RangeReader(consumer, options, missed, run.Cancellation)
+        {
+            IsWanted = record => !range.IsTooNew(record) && (isLatest || matches(record)),
+        };
         try
         {
             if (isLatest)

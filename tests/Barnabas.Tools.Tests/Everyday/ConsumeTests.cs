@@ -23,7 +23,7 @@ public sealed class ConsumeTests : Workstation
         var result = (await RunAsync($"consume orders {flags}", [])).Succeeded();
 
         Assert.Equal(expected, string.Join(' ', result.Lines));
-        Assert.Equal(flags.Contains("--until 1.5h"), result.Error.Contains("If timestamps are out of order"));
+        Assert.DoesNotContain("later record", result.Error);
     }
 
     [Theory]
@@ -63,6 +63,11 @@ public sealed class ConsumeTests : Workstation
         }
 
         Assert.Equal(["-2", "30", "-1"], await LinesAsync("consume orders --since 1h --until now"));
+        Assert.Equal(["-2", "-1"], await LinesAsync("consume orders --since 1h --until 30s"));
+        Assert.Equal(["-1"], await LinesAsync("consume orders --last 1 --until 30s"));
+        Assert.Equal(["-120"], await LinesAsync("consume orders --latest --until 1h"));
+        Assert.Contains("stay unread", await NotesAsync("consume orders --group billing --until 30s"));
+        Assert.Equal(["30", "-1"], await LinesAsync("consume orders --group billing --until end"));
     }
 
     [Theory]
