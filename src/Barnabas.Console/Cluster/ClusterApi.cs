@@ -2,7 +2,6 @@ using Barnabas.Client.Administration;
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
 using Barnabas.Operations.Topics;
-using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Surveys;
@@ -55,7 +54,7 @@ internal static class ClusterApi
                 static report => new Fields { ["node"] = report.NodeId, ["bytesIn"] = report.BytesIn, ["bytesOut"] = report.BytesOut }),
             ["backup"] = status.HasBackup || !status.HasAllReports ? new Fields { ["ageMs"] = status.BackupAgeMs } : null,
             ["mirror"] = status.HasMirrors ? new Fields { ["ageMs"] = status.MirrorAgeMs } : null,
-            ["lagging"] = groups.Where(static group => group is { Lag: > 0, Name: not MirrorProgress.Group })
+            ["lagging"] = groups.Where(static group => group is { Lag: > 0, IsBookmark: false })
                 .OrderByDescending(static group => group is { IsStuck: true, State: not "Empty" })
                 .ThenByDescending(static group => group.Lag)
                 .Take(MaxLaggingGroups),

@@ -1,10 +1,12 @@
 using System.Net;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Client.Redriving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
+using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Groups;
 
@@ -15,9 +17,12 @@ internal static class QueueApi
     public static async Task<object> ListAsync(ApiCall call)
     {
         var (report, notes) = await AskLeadersAsync(call, "");
+        Survey survey = await call.SurveyAsync();
         return new Fields
         {
             ["notes"] = notes,
+            ["serviceDeadLetters"] = survey.Groups.All.Where(static group => group.IsQueue)
+                .SelectMany(group => ServiceDeadLetters(survey, group.Name, (group.Lags ?? []).Select(static lag => lag.Topic))),
             ["queues"] =
                 from queue in report?.Queues ?? []
                 group queue by queue.Group into partitions
@@ -47,6 +52,7 @@ internal static class QueueApi
         var statuses = (report?.Queues ?? []).ToLookup(static queue => (queue.Topic, queue.Partition, queue.Leader));
         var partitions = await GroupApi.PartitionsAsync(call, [.. offsets.Keys, .. share.Members.SelectMany(static member => member.Assignment)]);
         await call.Session.Brokers.FindBoundsAsync(partitions);
+        Survey survey = await call.SurveyAsync();
         return new Fields
         {
             ["time"] = time.GetUtcNow().ToUnixTimeMilliseconds(),
@@ -58,8 +64,9 @@ internal static class QueueApi
             ["members"] = GroupApi.MembersOf(share),
             ["deadLetterTopic"] = deadLetters.Topic,
             ["deadLetterRecords"] = deadLetters.Topic is { Length: > 0 } name
-                ? (await call.SurveyAsync()).Find(name)?.Total(static partition => partition.End - partition.Start)
+                ? survey.Find(name)?.Total(static partition => partition.End - partition.Start)
                 : null,
+            ["serviceDeadLetters"] = ServiceDeadLetters(survey, share.GroupId, partitions.Select(static partition => partition.Topic)),
             ["deadLetterWarning"] = deadLetters.Warning,
             ["partitions"] =
                 from partition in partitions
@@ -105,6 +112,18 @@ internal static class QueueApi
 
         outcomes.EnsureSuccess();
     }
+
+    /// <summary>A queue service writes its dead letters itself, so the brokers know nothing of them. The topics' names give them away.</summary>
+    private static IEnumerable<Fields> ServiceDeadLetters(Survey survey, string groupId, IEnumerable<string> sources) => sources.Distinct()
+        .SelectMany(source => DeadLetterNames.TopicsOf(source, groupId))
+        .Select(name => survey.Find(name))
+        .OfType<TopicFacts>()
+        .Select(topic => new Fields
+        {
+            ["group"] = groupId,
+            ["topic"] = topic.Name,
+            ["records"] = topic.Total(static partition => partition.End - partition.Start),
+        });
 
     /// <summary>Returns what the leaders report, or null, and a note for each part that is missing.</summary>
     private static async Task<(HistoryReport? Report, string[] Notes)> AskLeadersAsync(ApiCall call, string group)

@@ -34,6 +34,10 @@ internal sealed record FoundRecord(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Export { get; init; }
 
+    /// <summary>Among the latest values: names the record, so that a later page can withdraw it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeyId { get; init; }
+
     /// <summary>Roughly the bytes that the copy occupies.</summary>
     internal long Weight => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Readings.Sum(static reading => reading?.Json?.Length ?? 0)
         + ((long)sizeof(char) * (Export?.Length ?? 0))

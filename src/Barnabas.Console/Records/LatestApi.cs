@@ -18,9 +18,10 @@ internal static class LatestApi
         }
 
         var filter = new RecordFilter(query.Filter);
-        var (all, reached, gaps) = await RecordApi.PrepareAsync(call, query, budget);
+        SearchScope scope = await RecordApi.PrepareAsync(call, query, budget);
+        PartitionFacts[] all = scope.Topic.Partitions;
         List<string> notes = [];
-        var ranges = query.Rest?.DistinctBy(static range => range.Partition) ?? await StableRangesAsync(call, reached, gaps, notes);
+        var ranges = query.Rest is { } unread ? scope.Continue(unread, maxPerPartition: 1) : await StableRangesAsync(call, scope, notes);
 
         await call.Memory.GrowAsync((long)SeenKeys.BytesPerKey * SeenKeys.CountIn(query.Seen), call.Aborted);
         var memory = new ReadMemory(call.Memory, call.Aborted);
@@ -30,7 +31,7 @@ internal static class LatestApi
             .. from range in ranges
                let partition = RecordApi.Pick(all, range.Partition)
                let reader = new PartitionReader(call, partition, LocalLog.Of(call.Node, partition, budget), schemas, budget, memory)
-               select (reader, range with { Low = Math.Max(range.Low, partition.Start ?? 0) }),
+               select (reader, range),
         ];
         return await budget.RunAsync(call.Owner, ReadPage, call.Aborted);
 
@@ -38,7 +39,7 @@ internal static class LatestApi
         {
             var seen = new SeenKeys(query.Seen);
             var search = new LatestSearch(query, filter, new RecordView(schemas) { PartitionCount = all.Length }, seen, memory);
-            OffsetRange[] rest = search.Run(partitions, budget, gaps);
+            OffsetRange[] rest = search.Run(partitions, budget, scope.Gaps);
             byte[] saved = seen.Save();
             call.Memory.ForceResize(saved.Length + search.Values.Sum(static record => record.Weight));
             return new Fields
@@ -47,7 +48,9 @@ internal static class LatestApi
                 ["rest"] = rest,
                 ["seen"] = saved,
                 ["bytesRead"] = partitions.Sum(static one => one.Reader.BytesRead),
-                ["gaps"] = gaps,
+                ["gaps"] = scope.Gaps,
+                ["lost"] = scope.Lost,
+                ["replaced"] = search.Replaced,
                 ["notes"] = notes.Concat(NotesOf(search, seen)),
                 ["meaning"] = filter.Meaning,
                 ["unreadable"] = search.Unreadable,
@@ -57,9 +60,10 @@ internal static class LatestApi
     }
 
     /// <summary>Ends each partition where a consumer with read_committed would wait.</summary>
-    private static async Task<IEnumerable<OffsetRange>> StableRangesAsync(
-        ApiCall call, PartitionFacts[] partitions, List<string> gaps, List<string> notes)
+    private static async Task<IEnumerable<OffsetRange>> StableRangesAsync(ApiCall call, SearchScope scope, List<string> notes)
     {
+        PartitionFacts[] partitions = scope.Reached;
+
         // The leaders' responses arrive on several threads.
         long?[] stableOffsets = new long?[partitions.Select(static partition => partition.Index + 1).DefaultIfEmpty().Max()];
         await call.Session.Brokers.ListOffsetsAsync(
@@ -69,7 +73,7 @@ internal static class LatestApi
         {
             if (stableOffsets[partition.Index] is not { } stable)
             {
-                gaps.Add($"The records of partition {partition.Index} are unknown: its leader cannot be reached.");
+                scope.Gaps.Add($"The records of partition {partition.Index} are unknown: its leader cannot be reached.");
                 continue;
             }
 
@@ -79,7 +83,7 @@ internal static class LatestApi
                     + "Its keys may have newer values there.");
             }
 
-            ranges.Add(new OffsetRange(partition.Index, 0, Math.Min(stable, partition.End!.Value)));
+            ranges.Add(scope.From(partition, 0) with { High = Math.Min(stable, partition.End!.Value) });
         }
 
         return ranges;
@@ -95,7 +99,8 @@ internal static class LatestApi
 
         if (seen.HasSplitKeys)
         {
-            yield return "Some keys are in several partitions. A record replaces or deletes a value only within its own partition.";
+            yield return "Some keys are in several partitions. The record with the newest timestamp counts. "
+                + "Choose a partition to see its own values.";
         }
     }
 }

@@ -7,8 +7,8 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.WebConsole.Records;
 
 /// <summary>
-/// Finds one page of the keys' latest values, by the rules of <c>barnabas consume --latest</c>. It reads backwards and never skips
-/// an offset, so a search that stops early lacks keys, but has no outdated value. Owned by one call.
+/// Finds one page of the keys' latest values. It reads backwards and never skips an offset, so a search that
+/// stops early lacks keys, but has no value that its own partition has replaced. Owned by one call.
 /// </summary>
 internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, RecordView view, SeenKeys seen, ReadMemory memory)
 {
@@ -21,6 +21,9 @@ internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, Recor
     private long _bytes;
 
     public List<FoundRecord> Values { get; } = [];
+
+    /// <summary>The <see cref="FoundRecord.KeyId"/> of values, also of earlier pages, whose keys have a newer record in another partition.</summary>
+    public HashSet<string> Replaced { get; } = [];
 
     /// <summary>The latest records that the filter could not judge.</summary>
     public RecordPage.UnreadableRecords? Unreadable { get; private set; }
@@ -53,6 +56,7 @@ internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, Recor
             }
         }
 
+        Values.RemoveAll(value => Replaced.Contains(value.KeyId!));
         return [.. waiting.UnorderedItems.Select(static item => item.Element.Unread), .. failed];
 
         // The partition with the newest unread records goes next.
@@ -95,7 +99,7 @@ internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, Recor
                 throw new KafkaException(ErrorCode.OffsetNotAvailable, $"The transaction at offset {record.Offset} is undecided. Try again.");
             }
 
-            if (transaction is null)
+            if (transaction is null && query.Covers(record.Timestamp))
             {
                 Consider(partition, record, window);
             }
@@ -112,16 +116,17 @@ internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, Recor
             return;
         }
 
+        // A key that cannot match must not use up the limit.
+        view.MoveTo(record);
         UInt128 key = SeenKeys.IdOf(partition, record.KeySpan);
-        if (seen.Contains(key))
+        if (seen.Contains(key) || filter.ExcludesKey(view))
         {
             return;
         }
 
-        view.MoveTo(record);
         Verdict verdict = record.HasValue ? filter.Judge(view) : Verdict.No;
-        FoundRecord? value = verdict == Verdict.Yes ? FoundRecord.Of(partition, view, transaction: null, query) : null;
-        window.Add(new LatestWindow.Entry(key, record.Offset, value, verdict == Verdict.Unknown ? $"{view.WhyUnreadable}" : null));
+        FoundRecord? value = verdict == Verdict.Yes ? FoundRecord.Of(partition, view, transaction: null, query) with { KeyId = $"{key:x}" } : null;
+        window.Add(new LatestWindow.Entry(key, record.Offset, record.Timestamp, value, verdict == Verdict.Unknown ? $"{view.WhyUnreadable}" : null));
     }
 
     private void Keep(int partition, LatestWindow window)
@@ -130,7 +135,11 @@ internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, Recor
         int room = seen.Room;
         foreach (LatestWindow.Entry entry in window.Entries.Reverse())
         {
-            seen.Add(entry.Key);
+            if (seen.Add(entry.Key, entry.Timestamp) is { } outdated)
+            {
+                Replaced.Add($"{outdated:x}");
+            }
+
             if (entry.Value is { } value)
             {
                 Values.Add(value);

@@ -63,7 +63,8 @@ internal sealed class LatestWindow(int maxKeys, int maxValues, long maxBytes, Re
 
     /// <param name="Key">Its id in <see cref="SeenKeys"/>.</param>
     /// <param name="Offset">The record's offset.</param>
+    /// <param name="Timestamp">The record's timestamp.</param>
     /// <param name="Value">Null for a tombstone, and for a record that does not match. Both still hide the key's earlier records.</param>
     /// <param name="WhyUnreadable">Set if the verdict of the filter is <see cref="Verdict.Unknown"/>.</param>
-    internal readonly record struct Entry(UInt128 Key, long Offset, FoundRecord? Value, string? WhyUnreadable);
+    internal readonly record struct Entry(UInt128 Key, long Offset, long Timestamp, FoundRecord? Value, string? WhyUnreadable);
 }

@@ -25,8 +25,10 @@ internal sealed class LiveTail(ReadBudget budget)
         }
 
         var page = await RecordApi.ReadPageAsync(call, _query, _schemas, budget, isTail: true);
-        // A partition whose leader is unavailable keeps its position.
-        _query = _query with { After = page.Ends.UnionBy(_query.After ?? [], static end => end.Key).ToDictionary() };
+
+        // A partition whose leader is unavailable keeps its position, unless the topic is a new one.
+        var kept = (_query.TopicId ?? page.TopicId) == page.TopicId ? _query.After : null;
+        _query = _query with { After = page.Ends.UnionBy(kept ?? [], static end => end.Key).ToDictionary(), TopicId = page.TopicId };
         return page;
     }
 }

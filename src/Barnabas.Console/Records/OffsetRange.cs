@@ -6,4 +6,6 @@ namespace Barnabas.WebConsole.Records;
 /// <param name="High">The offset after the last.</param>
 /// <param name="Time">The timestamp that reading has reached, which decides the order in which partitions are read.</param>
 /// <param name="Window">How many offsets the next step backwards covers.</param>
-internal readonly record struct OffsetRange(int Partition, long Low, long High, double? Time = null, int Window = RecordSearch.PageSize);
+/// <param name="TopicId">Reveals a topic that was created again between two pages.</param>
+internal readonly record struct OffsetRange(
+    int Partition, long Low, long High, double? Time = null, int Window = RecordSearch.PageSize, Guid? TopicId = null);

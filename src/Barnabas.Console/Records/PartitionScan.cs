@@ -40,13 +40,13 @@ internal sealed class PartitionScan(
     public OffsetRange Rest => Next?.Value.Record switch
     {
         null => _unread,
-        var next when _isBackward => new(_unread.Partition, _unread.Low, next.Offset + 1, next.Timestamp),
+        var next when _isBackward => _unread with { High = next.Offset + 1, Time = next.Timestamp, Window = RecordSearch.PageSize },
         var next => _unread with { Low = next.Offset, Time = next.Timestamp },
     };
 
     private LinkedListNode<Match>? Next => _isBackward ? _found.Last : _found.First;
 
-    private bool IsFull => _found.Count > RecordSearch.PageSize || (_found.Count > 1 && HeldBytes > MaxHeldBytes);
+    private bool IsFull => _found.Count > query.PageSize || (_found.Count > 1 && HeldBytes > MaxHeldBytes);
 
     /// <summary>Returns null if another step is needed first.</summary>
     public FoundRecord? Take() => Next is { } next ? Remove(next).Record : null;
@@ -109,7 +109,7 @@ internal sealed class PartitionScan(
     private void Consider(in Record record, string? transaction)
     {
         view.MoveTo(record);
-        switch (filter.Judge(view))
+        switch (query.Covers(record.Timestamp) ? filter.Judge(view) : Verdict.No)
         {
             case Verdict.Yes:
                 var found = FoundRecord.Of(_unread.Partition, view, transaction, query);

@@ -48,7 +48,9 @@ internal static class ProduceApi
         try
         {
             ExportRecord exact = await ExactAsync(call, record, record.CheckSchemas ? import : null, warnings);
-            await using var sender = new RecordSender(ProducerOptionsOf(call.Session), import, call.Aborted);
+            ProducerOptions producing = ProducerOptionsOf(call.Session);
+            await using var sender = record.DeadLetter?.SenderFor(call, record, producing, import)
+                ?? new RecordSender(producing, import, call.Aborted);
             var place = await sender.SendAsync(exact, partition => RequireLeader(all, partition));
             call.Audit?.Note(Right.WriteTopic, call["topic"], isAllowed: true);
             call.Session.Surveys.Outdate();
@@ -226,7 +228,8 @@ internal static class ProduceApi
         FoundRecord.Header[]? Headers = null,
         SchemaChoice? KeySchema = null,
         SchemaChoice? ValueSchema = null,
-        bool CheckSchemas = true);
+        bool CheckSchemas = true,
+        ResentLetter? DeadLetter = null);
 
     internal sealed record SchemaChoice(string Subject, int? Version = null, string? Message = null);
 }

@@ -12,6 +12,14 @@ internal sealed record RecordPage(List<FoundRecord> Records, OffsetRange[] Rest,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UnreadableRecords? Unreadable { get; init; }
 
+    /// <summary>Those of the gaps that no later page can fill, because their records were deleted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public List<string>? Lost { get; init; }
+
+    /// <summary>Only in a live tail.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? TopicId { get; init; }
+
     /// <summary>How many records the filter could not judge because it could not read their fields, and the reason for one of them.</summary>
     internal sealed record UnreadableRecords(long Records, string Example);
 }

@@ -18,7 +18,7 @@ internal sealed record RecordQuery
     /// <summary>The offset, or the time in milliseconds since 1970.</summary>
     public long At { get; init; }
 
-    /// <summary>Each partition ends before its first record with a later time than this, in milliseconds since 1970.</summary>
+    /// <summary>Records with a later time than this are left out, in milliseconds since 1970.</summary>
     public long? Until { get; init; }
 
     public int? Partition { get; init; }
@@ -43,8 +43,19 @@ internal sealed record RecordQuery
     /// <summary>For a live tail: the end of each partition at the previous call.</summary>
     public Dictionary<int, long>? After { get; init; }
 
+    /// <summary>For a live tail: the topic to which <see cref="After"/> belongs.</summary>
+    public Guid? TopicId { get; init; }
+
     /// <summary>Adds <see cref="FoundRecord.Export"/> to each record that is not a preview.</summary>
     public ExportFormats? Export { get; init; }
+
+    internal long FirstOffset => From == Origin.Offset ? At : 0;
+
+    /// <summary>A tail that goes on may fill the whole list of the page.</summary>
+    internal int PageSize => After is null ? RecordSearch.PageSize : RecordSearch.TailSize;
+
+    /// <summary>Timestamps need not ascend, so offsets alone cannot tell whether a record is within the times of the query.</summary>
+    public bool Covers(long timestamp) => (From != Origin.Time || timestamp >= At) && !(timestamp > Until);
 
     /// <summary>Null detects the format.</summary>
     internal sealed record ExportFormats(Format? Key = null, Format? Value = null);

@@ -7,7 +7,7 @@ namespace Barnabas.WebConsole.Records;
 /// <summary>Merges partitions by timestamp into one page, until the page is full or its time or memory is used up. Stateless.</summary>
 internal static class RecordSearch
 {
-    public const int PageSize = 50;
+    public const int PageSize = 50, TailSize = 200;
 
     private const int MaxBytes = 4 << 20;
 
@@ -18,13 +18,13 @@ internal static class RecordSearch
     /// Partitions that cannot be read are added to <paramref name="gaps"/>, and stay unread. A search ends its page where an unread record might come next. A
     /// tail never revisits skipped records, so it returns everything that it has found.
     /// </summary>
-    public static List<FoundRecord> Run(PartitionScan[] scans, ReadBudget budget, List<string> gaps, bool isTail)
+    public static List<FoundRecord> Run(PartitionScan[] scans, ReadBudget budget, List<string> gaps, int pageSize, bool isTail)
     {
         var began = budget.Now;
         var waiting = new PriorityQueue<PartitionScan, (double, bool)>(scans.Where(static scan => !scan.IsDone).Select(static scan => (scan, scan.Rank)));
         List<FoundRecord> page = [];
         long bytes = 0;
-        while (page.Count < PageSize && waiting.TryDequeue(out var scan, out _))
+        while (page.Count < pageSize && waiting.TryDequeue(out var scan, out _))
         {
             if (scan.Take() is { } record)
             {

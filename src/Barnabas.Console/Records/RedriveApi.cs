@@ -15,36 +15,36 @@ internal sealed class RedriveApi
     /// <summary>For the fetches and the transaction in flight.</summary>
     private const int ClientBytes = 8 << 20;
 
-    private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(10), MaxSearch = TimeSpan.FromSeconds(30);
 
     private readonly SemaphoreSlim _turn = new(1);
 
-    public Task<object> PreviewAsync(ApiCall call) => InTurnAsync(call, async redrive =>
-    {
-        var plan = await redrive.PlanAsync(call.Aborted);
-        var kinds = plan.Kinds.Select(static kind => new Fields
+    /// <summary>The offsets of each partition that no longer wait.</summary>
+    public static async Task<object> ProgressAsync(ApiCall call) =>
+        from progress in await new Redrive(call.Admin, call.Session.Options, call["topic"]).ProgressAsync(call.Aborted)
+        select new Fields
         {
-            ["failure"] = kind.Failure,
-            ["topic"] = kind.Topic,
-            ["records"] = kind.Records,
-        });
-        return new Fields
-        {
-            ["target"] = plan.DefaultTarget,
-            ["ends"] = plan.Ends,
-            ["records"] = plan.Records,
-            ["strays"] = plan.Strays,
-            ["old"] = plan.Old,
-            ["isCut"] = plan.IsCut,
-            ["kinds"] = kinds,
+            ["partition"] = progress.Partition.Partition,
+            ["start"] = progress.Start,
+            ["ranges"] = progress.Ranges.Select(static range => new object[] { range.From, range.To }),
+            ["unknownBefore"] = progress.UnknownBeforeMs,
         };
-    });
 
-    /// <summary>Takes the topic and the ends that the user saw in the preview.</summary>
+    public async Task<object> PreviewAsync(ApiCall call)
+    {
+        List<string> warnings = [];
+        DeadLetterChoice choice = call.HasBody ? await call.ReadAsync<DeadLetterChoice>() : new DeadLetterChoice();
+        return await InTurnAsync(call, choice.For(call, warnings.Add), async redrive => Describe(await redrive.PlanAsync(call.Aborted), warnings));
+    }
+
+    /// <summary>Takes the topic, the choice and the ends that the user saw in the preview.</summary>
     public async Task<object> RunAsync(ApiCall call)
     {
         var confirmed = await call.ReadAsync<Confirmation>();
-        return await InTurnAsync(call, async redrive =>
+
+        // The preview has shown the filter's warnings.
+        RedriveChoice choice = (confirmed.Choice ?? new DeadLetterChoice()).For(call, static _ => { });
+        return await InTurnAsync(call, choice, async redrive =>
         {
             await redrive.RunAsync(confirmed.Ends, confirmed.Target, call.Aborted);
             call.Session.Surveys.Outdate();
@@ -52,12 +52,14 @@ internal sealed class RedriveApi
         });
     }
 
-    private async Task<object> InTurnAsync(ApiCall call, Func<Redrive, Task<object>> work)
+    private async Task<object> InTurnAsync(ApiCall call, RedriveChoice choice, Func<Redrive, Task<object>> work)
     {
         var memory = new ReadMemory(call.Memory, call.Aborted);
         Redrive redrive = new(call.Admin, call.Session.Options, call["topic"])
         {
+            Choice = choice,
             Limit = (MaxRecords, MaxBytes),
+            MaxSearch = MaxSearch,
             OpenBatch = (batch, _) => Open(memory, batch),
         };
         if (!await _turn.WaitAsync(TurnTimeout, call.Aborted))
@@ -84,6 +86,29 @@ internal sealed class RedriveApi
         }
     }
 
+    private static Fields Describe(RedrivePlan plan, List<string> warnings)
+    {
+        var kinds = plan.Kinds.Select(static kind => new Fields
+        {
+            ["failure"] = kind.Failure,
+            ["topic"] = kind.Topic,
+            ["records"] = kind.Records,
+        });
+        return new Fields
+        {
+            ["target"] = plan.DefaultTarget,
+            ["ends"] = plan.Ends,
+            ["records"] = plan.Records,
+            ["strays"] = plan.Strays,
+            ["old"] = plan.Old,
+            ["repeated"] = plan.Repeated,
+            ["withoutCopy"] = plan.WithoutCopy,
+            ["isCut"] = plan.IsCut,
+            ["kinds"] = kinds,
+            ["warnings"] = warnings,
+        };
+    }
+
     /// <summary>Applies the limits of a search before the consumer copies a record.</summary>
     private static BatchRecords Open(ReadMemory memory, ReadOnlyMemory<byte> batch)
     {
@@ -104,5 +129,5 @@ internal sealed class RedriveApi
         }
     }
 
-    internal sealed record Confirmation(string Target, Dictionary<int, long> Ends);
+    internal sealed record Confirmation(string Target, Dictionary<int, long> Ends, DeadLetterChoice? Choice = null);
 }

@@ -6,14 +6,17 @@ namespace Barnabas.WebConsole.Records;
 
 /// <summary>
 /// The keys whose latest record a search has passed, as hashes. The browser holds them between pages, so the node keeps nothing.
-/// As in compaction, a key belongs to its partition. Owned by one call.
+/// Within a partition, the last record of a key counts, and among partitions the newest of those. Owned by one call.
 /// </summary>
 internal sealed class SeenKeys
 {
     public const int MaxKeys = 100_000;
 
-    /// <summary>The memory for one key: its entries in both sets while they grow, and its bytes in the response.</summary>
-    public const int BytesPerKey = 160;
+    /// <summary>The memory for one key: its entries in both dictionaries while they grow, and its bytes in the response.</summary>
+    public const int BytesPerKey = 256;
+
+    /// <summary>An id and a timestamp.</summary>
+    public const int SavedBytes = IdBytes + sizeof(long);
 
     private const int IdBytes = 16;
 
@@ -22,17 +25,19 @@ internal sealed class SeenKeys
         static (one, other) => one == other,
         static id => HashCode.Combine((uint)id, (uint)(id >> 32), (uint)(id >> 64), (uint)(id >> 96)));
 
-    private readonly HashSet<UInt128> _ids = new(Seeded);
+    /// <summary>The timestamp of each id's record.</summary>
+    private readonly Dictionary<UInt128, long> _ids = new(Seeded);
 
-    /// <summary>The ids without their partitions.</summary>
-    private readonly HashSet<UInt128> _hashes = new(Seeded);
+    /// <summary>For each id without its partition, the id with the newest record.</summary>
+    private readonly Dictionary<UInt128, UInt128> _newest = new(Seeded);
 
     /// <param name="saved">What <see cref="Save"/> has returned for the previous page.</param>
     public SeenKeys(ReadOnlySpan<byte> saved)
     {
         for (int left = CountIn(saved); left > 0; left--)
         {
-            Add(BinaryPrimitives.ReadUInt128BigEndian(saved[((left - 1) * IdBytes)..]));
+            ReadOnlySpan<byte> entry = saved[((left - 1) * SavedBytes)..];
+            Add(BinaryPrimitives.ReadUInt128BigEndian(entry), BinaryPrimitives.ReadInt64BigEndian(entry[IdBytes..]));
         }
     }
 
@@ -40,10 +45,10 @@ internal sealed class SeenKeys
     public int Room => MaxKeys - _ids.Count;
 
     /// <summary>Whether several partitions have the same key.</summary>
-    public bool HasSplitKeys => _hashes.Count < _ids.Count;
+    public bool HasSplitKeys => _newest.Count < _ids.Count;
 
-    public static int CountIn(ReadOnlySpan<byte> saved) => saved.Length % IdBytes == 0 && saved.Length <= MaxKeys * IdBytes
-        ? saved.Length / IdBytes
+    public static int CountIn(ReadOnlySpan<byte> saved) => saved.Length % SavedBytes == 0 && saved.Length <= MaxKeys * SavedBytes
+        ? saved.Length / SavedBytes
         : throw new Refusal("The member seen must be that of the previous page. Start a new search.");
 
     /// <summary>96 bits of the key's hash, and the partition. Producers choose the keys, so a checksum would let one key hide another.</summary>
@@ -54,20 +59,30 @@ internal sealed class SeenKeys
         return (BinaryPrimitives.ReadUInt128BigEndian(hash) << 32) | (uint)partition;
     }
 
-    public bool Contains(UInt128 id) => _ids.Contains(id);
+    public bool Contains(UInt128 id) => _ids.ContainsKey(id);
 
-    public void Add(UInt128 id)
+    /// <summary>If another partition has the key too, returns the id with the older record. At equal times, the higher partition is newer.</summary>
+    public UInt128? Add(UInt128 id, long timestamp)
     {
-        _ids.Add(id);
-        _hashes.Add(id >> 32);
+        _ids[id] = timestamp;
+        if (_newest.TryAdd(id >> 32, id))
+        {
+            return null;
+        }
+
+        UInt128 other = _newest[id >> 32];
+        bool isNewer = (timestamp, id).CompareTo((_ids[other], other)) > 0;
+        _newest[id >> 32] = isNewer ? id : other;
+        return isNewer ? other : id;
     }
 
     public byte[] Save()
     {
-        byte[] saved = new byte[_ids.Count * IdBytes];
-        foreach (var (index, id) in _ids.Index())
+        byte[] saved = new byte[_ids.Count * SavedBytes];
+        foreach (var (index, (id, timestamp)) in _ids.Index())
         {
-            BinaryPrimitives.WriteUInt128BigEndian(saved.AsSpan(index * IdBytes), id);
+            BinaryPrimitives.WriteUInt128BigEndian(saved.AsSpan(index * SavedBytes), id);
+            BinaryPrimitives.WriteInt64BigEndian(saved.AsSpan((index * SavedBytes) + IdBytes), timestamp);
         }
 
         return saved;

@@ -12,6 +12,7 @@ using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Barnabas.WebConsole.Serving;
 
@@ -28,6 +29,8 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
 
     /// <summary>Null unless the node's audit is on.</summary>
     public ConsoleAudit? Audit { get; } = http.Features.Get<ConsoleAudit>();
+
+    public bool HasBody => http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != false;
 
     public AdminClient Admin => session.Admin;
 
@@ -51,8 +54,7 @@ internal sealed class ApiCall(HttpContext http, Session session, KafkaBroker? no
         using var body = new MemoryStream();
         await http.Request.Body.CopyToAsync(body, HttpTransfer.PieceBytes, http.RequestAborted);
         ReadOnlySpan<byte> json = body.GetBuffer().AsSpan(0, (int)body.Length);
-        return JsonSerializer.Deserialize(TextFile.WithoutMark(json), ApiJson.Of<T>(ApiJson.Strict))
-            ?? throw new Refusal("The body must not be null.");
+        return RequestJson.Read<T>(TextFile.WithoutMark(json));
     }
 
     public Task<T> ReadAsync<T>() => ReadAsync<T>(http);

@@ -42,6 +42,7 @@ namespace Barnabas.WebConsole.Serving;
 [JsonSerializable(typeof(BrokerLoad))]
 [JsonSerializable(typeof(BrokerRow))]
 [JsonSerializable(typeof(ConfigSource))]
+[JsonSerializable(typeof(DeadLetterChoice))]
 [JsonSerializable(typeof(GroupFacts))]
 [JsonSerializable(typeof(GroupState))]
 [JsonSerializable(typeof(GroupType))]

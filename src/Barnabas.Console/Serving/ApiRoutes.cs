@@ -41,6 +41,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "POST /records/latest" => LatestApi.SearchAsync(call, _budget),
         "POST /records" => ProduceApi.ProduceAsync(call, time),
         "GET /records/schema" => ProduceApi.DescribeSchemaAsync(call),
+        "GET /redrive" => RedriveApi.ProgressAsync(call),
         "POST /redrive/preview" => _redrives.PreviewAsync(call),
         "POST /redrive" => _redrives.RunAsync(call),
         "GET /groups" => GroupApi.ListAsync(call),

@@ -104,11 +104,13 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         await SendAsync(own?.Answers(ApiKey.Metadata) == true ? nodeId : await NearestAsync(), TopicMetadata.RequestFor(topics, short.MaxValue));
 
     /// <summary>The partitions of a topic with their leaders, but without offsets.</summary>
-    public async Task<PartitionFacts[]> PartitionsAsync(string topic)
+    public async Task<PartitionFacts[]> PartitionsAsync(string topic) => (await TopicAsync(topic)).Partitions;
+
+    public async Task<TopicFacts> TopicAsync(string topic)
     {
         var described = (await MetadataAsync([topic])).Topics[0];
         Failure.ThrowIf(described.ErrorCode, described.ErrorCode == ErrorCode.UnknownTopicOrPartition ? $"There is no topic {topic}." : null);
-        return new TopicFacts(described).Partitions;
+        return new TopicFacts(described);
     }
 
     /// <summary>

@@ -129,9 +129,20 @@ internal static class SubjectApi
         return new Fields { ["isCompatible"] = verdict.IsCompatible, ["reasons"] = verdict.Messages ?? [] };
     }
 
-    public static async Task<object> RegisterAsync(ApiCall call) =>
-        await new UserRegistry(call).SendAsync<Registered>(
-            "POST", $"/subjects/{UserRegistry.Segment(call["subject"])}/versions", await call.ReadAsync<Draft>());
+    /// <summary>A registry also reports success for the text of an earlier version, so the response says which version is the latest.</summary>
+    public static async Task<object> RegisterAsync(ApiCall call)
+    {
+        var registry = new UserRegistry(call);
+        string subject = $"/subjects/{UserRegistry.Segment(call["subject"])}";
+        Draft draft = await call.ReadAsync<Draft>();
+        int id = (await registry.SendAsync<Registered>("POST", $"{subject}/versions", draft)).Id;
+        var latest = await registry.FindAsync<StoredVersion>($"{subject}/versions/latest");
+        int? version = latest is null || latest.Id == id
+            ? latest?.Version
+            : (await registry.FindAsync<Referrer[]>($"/schemas/ids/{id}/versions?subject={UserRegistry.Segment(call["subject"])}"))
+                ?.LastOrDefault(use => use.Subject == latest.Subject)?.Version;
+        return new Fields { ["id"] = id, ["version"] = version, ["latestVersion"] = latest?.Version };
+    }
 
     /// <summary>Deletes a version, or without that parameter the subject.</summary>
     public static async Task DeleteAsync(ApiCall call)

@@ -2,7 +2,6 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Operations.Lag;
-using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Sessions;
 
@@ -59,7 +58,7 @@ internal sealed class AgeCache(Lazy<AdminClient> admin, TimeProvider time)
             : group);
     }
 
-    private static bool HasAge(GroupFacts group) => group is { Lag: > 0, IsQueue: false, Name: not MirrorProgress.Group };
+    private static bool HasAge(GroupFacts group) => group is { Lag: > 0, IsQueue: false, IsBookmark: false };
 
     private static IEnumerable<GroupPlace?> PlacesOf(GroupFacts facts, Dictionary<TopicPartition, long?> commits, Survey survey) =>
         from read in facts.Lags ?? []

@@ -1,3 +1,5 @@
+using Barnabas.Client.Redriving;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.History;
 
 namespace Barnabas.WebConsole.Surveys;
@@ -26,6 +28,9 @@ internal sealed record GroupFacts(string Name)
 
     /// <summary>Names what the lag alone would hide.</summary>
     public string? Reason => Lags is null ? null : GroupPosition.NamesOf(Reasons);
+
+    /// <summary>Whether the offsets only record the progress of a mirror or of redrives, so that no consumer is behind.</summary>
+    public bool IsBookmark => Name == MirrorProgress.Group || DeadLetterNames.IsRedriveGroup(Name);
 
     internal LagReasons Reasons { get; set; }
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Barnabas.Client.Errors;
-using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
@@ -126,9 +125,7 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
                 var (lag, reasons) = LagOf(offsets.Topics[i], topic);
                 lags[i] = (topic?.Name ?? offsets.Topics[i].Name, lag, reasons);
                 allReasons |= reasons;
-
-                // A mirror's offsets only record its progress, and stay behind once it has ended.
-                topic?.AddGroup(group.Name == MirrorProgress.Group ? 0 : lags[i].Lag);
+                topic?.AddGroup(group.IsBookmark ? 0 : lags[i].Lag);
                 total += lags[i].Lag;
             }
 

@@ -12,6 +12,10 @@ internal sealed class RecordSender(ProducerOptions options, RecordImport import,
     private readonly KafkaProducer<byte[]?, byte[]?> _producer =
         new(options is { Partitioner: null, PartitionerIgnoreKeys: false } ? options with { Partitioner = import.Placement } : options);
 
+    /// <summary>Runs the writes of <see cref="SendAsync"/>, for example within a transaction of the producer.</summary>
+    public Func<KafkaProducer<byte[]?, byte[]?>, Func<Task<RecordMetadata>>, Task<RecordMetadata>> Enclose { get; init; } =
+        static (_, write) => write();
+
     /// <inheritdoc cref="PartImport.NeedsJson"/>
     public bool NeedsJson() => import.NeedsJson();
 
@@ -36,12 +40,17 @@ internal sealed class RecordSender(ProducerOptions options, RecordImport import,
             : import.Prepare(record);
         checkTarget(prepared.Target);
         Array.ForEach(prepared.Copies, copy => checkTarget(copy.Partition));
-        foreach (var copy in prepared.Copies)
-        {
-            await _producer.SendAsync(copy, cancellation).ConfigureAwait(false);
-        }
+        return await Enclose(_producer, WriteAsync).ConfigureAwait(false);
 
-        return await _producer.SendAsync(prepared.Record, cancellation).ConfigureAwait(false);
+        async Task<RecordMetadata> WriteAsync()
+        {
+            foreach (var copy in prepared.Copies)
+            {
+                await _producer.SendAsync(copy, cancellation).ConfigureAwait(false);
+            }
+
+            return await _producer.SendAsync(prepared.Record, cancellation).ConfigureAwait(false);
+        }
     }
 
     public ValueTask DisposeAsync() => _producer.DisposeAsync();

@@ -63,6 +63,7 @@ internal sealed record Retention(long MaxAgeMs, long MaxBytes, bool IsCompacted,
     private static string Amount(long amount, (long Size, string One, string Several)[] units)
     {
         var (size, one, several) = units.FirstOrDefault(unit => amount >= unit.Size, units[^1]);
-        return string.Create(CultureInfo.InvariantCulture, $"{(double)amount / size:0.##} {(amount == size ? one : several)}");
+        string number = ((double)amount / size).ToString("0.##", CultureInfo.InvariantCulture);
+        return $"{number} {(number == "1" ? one : several)}";
     }
 }

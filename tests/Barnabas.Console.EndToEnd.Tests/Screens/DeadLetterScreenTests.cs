@@ -1,3 +1,4 @@
+using Barnabas.Client.Consuming;
 using Barnabas.Client.Records;
 using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
 using Barnabas.WebConsole.Tests.Fixtures;
@@ -18,6 +19,7 @@ public sealed class DeadLetterScreenTests(ShopInBrowser shop)
         await site.Cluster.CreateTopicAsync("payroll");
         var tab = await shop.OpenAsync($"topic?topic={DeadLetters}", site);
         await tab.SeeAsync("TimeoutException: The bank did not respond.");
+        await tab.SeeAsync("Waiting");
         await tab.InspectAsync("dead-letters");
 
         await tab.PressAsync("Open offset 1 of partition 0");
@@ -38,6 +40,62 @@ public sealed class DeadLetterScreenTests(ShopInBrowser shop)
 
         Assert.Equal(5, (await site.CallAsync($"POST records/search?topic={Target}", new { }))["records"]!.AsArray().Count);
         Assert.Empty((await site.CallAsync("POST records/search?topic=payroll", new { }))["records"]!.AsArray());
+    }
+
+    [Fact]
+    public async Task Chosen_dead_letters_are_sent_once_while_others_arrive_and_leave()
+    {
+        await using var site = await Site.StartAsync();
+        await site.FillAsync(DeadLetters, 1, 6, Letter);
+        await site.Cluster.CreateTopicAsync(Target);
+        await using var producer = site.Cluster.CreateProducer<string?, string>();
+        await using var consumer = site.Cluster.CreateConsumer<string?, string>(new ConsumerOptions { AutoOffsetReset = AutoOffsetReset.Earliest });
+        consumer.Assign([new(Target, 0)]);
+        var handling = consumer.ReadAllAsync().Select(static record => record.Key).TakeWhile(static key => key != "end").ToListAsync();
+        var tab = await shop.OpenAsync($"topic?topic={DeadLetters}", site);
+        await tab.PressAsync("Open offset 1 of partition 0");
+        await tab.PressAsync("Send again");
+        await tab.InspectAsync("resend-dead-letter");
+        await tab.ConfirmAsync("Send");
+        await tab.SeeAsync("Put back");
+        await tab.PressAsync("Open offset 1 of partition 0");
+        await tab.PressAsync("Send again");
+        await tab.PressAsync("Send");
+        await tab.SeeAsync("this dead letter was put back before");
+        await tab.ConfirmAsync("Cancel");
+
+        await tab.SelectAsync("Select offset 2 of partition 0");
+        await tab.SelectAsync("Select offset 5 of partition 0");
+        await tab.InspectAsync("dead-letters-selected");
+        await tab.TurnIntoPhoneAsync();
+        await tab.PressAsync("Redrive 2 records");
+        await tab.SeeAsync("2 records will be copied");
+        await site.CallAsync(
+            $"POST records?topic={Target}",
+            new { key = "order-5"u8.ToArray(), value = "", deadLetter = new { topic = DeadLetters, partition = 0, offset = 5 } });
+        await PutBackAsync("1 record");
+
+        await tab.FillAsync("Filter", ".id>=2");
+        await tab.PressAsync("Search");
+        await tab.PressAsync("Redrive");
+        await tab.SeeAsync("2 records will be copied");
+        await tab.InspectAsync("redrive-filtered");
+        await producer.SendAsync(Letter(6) with { Topic = DeadLetters });
+        await PutBackAsync("2 records");
+        await tab.MissAsync("Waiting");
+
+        await producer.SendAsync(new(Target, "end", ""));
+        Assert.Equal(["order-1", "order-5", "order-2", "order-3", "order-4"], await handling);
+        await tab.OpenSectionAsync("Groups");
+        await tab.SeeAsync($"{DeadLetters}.barnabas-redrive");
+        await tab.SeeAsync("Total lag 0");
+
+        async Task PutBackAsync(string records)
+        {
+            await tab.PressAsync("Put back");
+            await tab.SeeAsync($"Copied {records} to {Target}.");
+            await tab.ConfirmAsync("Close");
+        }
     }
 
     [Fact]

@@ -178,7 +178,8 @@ public sealed class EverydayScreenTests(ShopInBrowser shop)
         {
             await tab.LoadAsync(shop.Site.Url, "group?group=ledger");
             await tab.SeeAsync(start);
-            Assert.Equal(percent, await tab.Page.Locator("polyline").EvaluateAsync<int>("line => Math.round(line.getBBox().width)"));
+            Assert.Equal(percent, await tab.Page.Locator("figure svg").EvaluateAsync<int>(
+                "chart => Math.round(100 - chart.querySelector('polyline').points[0].x)"));
         }
         finally
         {

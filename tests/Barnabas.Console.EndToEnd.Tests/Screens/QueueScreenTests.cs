@@ -57,6 +57,11 @@ public sealed class QueueScreenTests(ShopInBrowser shop)
 
         await tab.FollowAsync("dlq.mail");
         await tab.SeeAsync("rejected");
+        await tab.SeeAsync("No copy");
+        await tab.PressAsync("Open offset 0 of partition 0");
+        await tab.MissAsync("Send again");
+        await tab.FollowAsync("Open the original");
+        await tab.SeeAsync("Partition 0, offset 1");
         tab.AssertUndisturbed();
     }
 }

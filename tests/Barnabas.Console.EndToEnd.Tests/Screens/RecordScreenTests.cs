@@ -112,9 +112,9 @@ public sealed class RecordScreenTests(ShopInBrowser shop)
         await producer.SendAsync(new("tail", "grüße", null));
         await tab.SeeAsync("1 grüße null");
         await tab.PressAsync("Pause");
-        await Task.WhenAll(Enumerable.Range(0, 80).Select(number => producer.SendAsync(new("tail", "burst", $"{number}"))));
+        await Task.WhenAll(Enumerable.Range(0, 230).Select(number => producer.SendAsync(new("tail", "burst", $"{number}"))));
         await tab.PressAsync("Resume");
-        await tab.SeeAsync("Live · 52 records · 30 offsets skipped");
+        await tab.SeeAsync("Live · 200 records · 30 offsets skipped to keep up · 2 older records dropped");
     }
 
     [Theory]

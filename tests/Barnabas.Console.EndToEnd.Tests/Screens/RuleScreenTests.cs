@@ -13,7 +13,7 @@ public sealed class RuleScreenTests(ShopInBrowser shop)
         await site.FillAsync("orders", 1, 3, Shop.Order);
         Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> rule = new()
         {
-            [ConfigResource.AllBrokers] = [ConfigAlteration.Set("barnabas.topic.rule.shop", "replicas=3.. partitions=..4 protected=true")],
+            [ConfigResource.AllBrokers] = [ConfigAlteration.Set("barnabas.topic.rule.shop", "replicas=3.. partitions=..4 retention.ms=..604800000 protected=true")],
         };
         (await site.Cluster.Admin.IncrementalAlterConfigsAsync(rule)).EnsureSuccess();
 
@@ -21,6 +21,7 @@ public sealed class RuleScreenTests(ShopInBrowser shop)
         await tab.FollowAsync("Configuration");
         await tab.SeeAsync("cannot be deleted or emptied; replicas must be at least 3; partitions must be at most 4");
         await tab.SeeAsync("The topic breaks the rule shop: replicas must be at least 3, not 1.");
+        await tab.SeeAsync("retention.ms must be at most 7 days");
 
         await tab.FollowAsync("Partitions");
         await tab.PressAsync("Add partitions");

@@ -13,9 +13,11 @@ public sealed class EventStreamTests(Shop shop)
     public async Task An_answer_is_sent_again_only_if_it_has_changed()
     {
         await shop.Site.Cluster.CreateTopicAsync("still");
+        string? id = (string?)(await shop.Site.CallAsync("POST records/tail?topic=still", new { }))["topicId"];
         using var response = await shop.Site.OpenAsync("POST records/tail?topic=still", new { });
         using var text = new StreamReader(await response.Content.ReadAsStreamAsync());
-        foreach (string line in new[] { "event: message", """data: {"records":[],"rest":[],"ends":{"0":0},"bytesRead":0,"gaps":[]}""", "", ":", "" })
+        string data = $$"""data: {"records":[],"rest":[],"ends":{"0":0},"bytesRead":0,"gaps":[],"topicId":"{{id}}"}""";
+        foreach (string line in new[] { "event: message", data, "", ":", "" })
         {
             Assert.Equal(line, await text.ReadLineAsync());
         }

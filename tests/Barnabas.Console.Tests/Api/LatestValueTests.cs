@@ -65,14 +65,15 @@ public sealed class LatestValueTests(Shop shop)
     }
 
     [Fact]
-    public async Task Records_without_a_key_and_keys_in_several_partitions_are_named()
+    public async Task Records_without_a_key_and_keys_in_several_partitions_are_named_and_the_newest_record_counts()
     {
-        (string? Key, string? Value)[] writes = [("a", "1"), ("a", null), (null, "2"), ("", "3")];
-        await shop.Site.FillAsync<string?>("latest-split", 2, writes.Length, number => new("", writes[number].Key, writes[number].Value));
+        (string? Key, string? Value)[] writes = [("a", "1"), ("a", null), (null, "2"), ("", "3"), ("b", "4"), ("b", "5")];
+        await shop.Site.FillAsync<string?>(
+            "latest-split", 2, writes.Length, number => new("", null, Shop.Opening + number, writes[number].Key, writes[number].Value));
 
         var page = Assert.Single(await PagesAsync("latest-split"));
 
-        Assert.Equal(["=3", "a=1"], ValuesOf(page).Order(StringComparer.Ordinal));
+        Assert.Equal(["=3", "b=5"], ValuesOf(page).Order(StringComparer.Ordinal));
         Assert.Matches("(?s)without a key.*several partitions", page["notes"]!.ToJsonString());
     }
 
@@ -93,7 +94,7 @@ public sealed class LatestValueTests(Shop shop)
     [Fact]
     public async Task A_search_stops_at_its_limit_of_keys_and_leaves_the_rest_unread()
     {
-        byte[] seen = new byte[16 * (SeenKeys.MaxKeys - 2)];
+        byte[] seen = new byte[SeenKeys.SavedBytes * (SeenKeys.MaxKeys - 2)];
         new Random(7).NextBytes(seen);
         var rest = new[] { new { partition = 0, low = 0, high = 12, window = 50 } };
 
@@ -103,11 +104,36 @@ public sealed class LatestValueTests(Shop shop)
         Assert.Equal((SeenKeys.MaxKeys, 10), ((int)page["keyLimit"]!, (int)page["rest"]![0]!["high"]!));
     }
 
+    [Theory]
+    [InlineData("key=order-5", 1)]
+    [InlineData("key=order-5 .id=5", 1)]
+    [InlineData("NOT key!=order-5 OR key=order-6", 2)]
+    public async Task Keys_that_cannot_match_do_not_use_up_the_limit(string filter, int values)
+    {
+        byte[] seen = new byte[SeenKeys.SavedBytes * (SeenKeys.MaxKeys - 3)];
+        new Random(7).NextBytes(seen);
+
+        JsonNode page = await CallAsync("shop.refunds", new { filter, rest = new[] { new { partition = 0, low = 0, high = 12, window = 50 } }, seen });
+
+        Assert.Equal((values, 0), (ValuesOf(page).Length, page["rest"]!.AsArray().Count));
+    }
+
+    [Fact]
+    public async Task A_later_page_withdraws_a_value_that_another_partition_has_deleted()
+    {
+        await shop.Site.FillAsync<string?>("latest-moved", 2, 2, static number => new("", null, Shop.Opening + number, "a", number == 0 ? "old" : null));
+        JsonNode first = await CallAsync("latest-moved", new { partition = 0 });
+
+        JsonNode second = await CallAsync("latest-moved", new { rest = new[] { new { partition = 1, low = 0, high = 1 } }, seen = first["seen"] });
+
+        Assert.Equal((string?)first["records"]![0]!["keyId"], (string?)Assert.Single(second["replaced"]!.AsArray()));
+    }
+
     [Fact]
     public async Task A_further_page_without_its_keys_is_refused()
     {
         var rest = new[] { new { partition = 0, low = 0, high = 5 } };
-        foreach (byte[]? seen in new[] { null, new byte[5], new byte[16 * (SeenKeys.MaxKeys + 1)] })
+        foreach (byte[]? seen in new[] { null, new byte[5], new byte[SeenKeys.SavedBytes * (SeenKeys.MaxKeys + 1)] })
         {
             JsonNode refusal = await shop.Site.CallAsync("POST records/latest?topic=shop.refunds", new { rest, seen }, HttpStatusCode.BadRequest);
             Assert.Contains("previous page", (string?)refusal["error"]);

@@ -4,7 +4,7 @@ import { Await, Notice, Search, searched } from "../page/layout";
 import { useResource } from "../page/live";
 import { actions, Table, text } from "../page/table";
 import { hintOf, withoutUnit } from "../page/units";
-import { bytes, count, visible } from "../page/words";
+import { bytes, count, visible, visibleName } from "../page/words";
 
 interface Quota {
     key: string;
@@ -24,16 +24,16 @@ const limits: Record<string, { label: string; words: (value: number) => string }
 
 function sentence({ key, value, user, clientId, ip }: Quota) {
     const who = Object.entries({ user, client: clientId, address: ip })
-        .filter(([, name]) => name !== null)
-        .map(([kind, name]) => (name === "<default>" ? `each ${kind}` : `${kind} ${name}`))
+        .filter((entry): entry is [string, string] => entry[1] !== null)
+        .map(([kind, name]) => (name === "<default>" ? `each ${kind}` : `${kind} ${visibleName(name)}`))
         .join(" with ");
     return !Number.isFinite(value) ? "" : who && visible(`${who[0].toUpperCase()}${who.slice(1)} may ${limits[key]?.words(value) ?? `use ${key}=${value}`}`);
 }
 
-/** NaN while the text is no limit; the field's hint says why. */
+/** NaN while the text is no limit; the dialog says why. */
 function limitOf(key = "", typed = "") {
     try {
-        return Number(withoutUnit(key, typed) || NaN);
+        return Number(withoutUnit(key, key === "request_percentage" ? typed.replace(/%\s*$/, "") : typed).trim() || NaN);
     } catch {
         return NaN;
     }
@@ -42,10 +42,15 @@ function limitOf(key = "", typed = "") {
 const quotaOf = ({ key, value, user, clientId, ip }: Values): Quota => ({
     key,
     value: limitOf(key, value),
-    user: user || null,
-    clientId: clientId || null,
-    ip: ip || null,
+    user: user?.trim() || null,
+    clientId: clientId?.trim() || null,
+    ip: ip?.trim() || null,
 });
+
+function lackOf({ key, value }: Quota) {
+    if (!Number.isFinite(value)) return "Write the limit as a number, such as 50 or 2.5.";
+    return key === "connection_creation_rate" ? "Name an IP address." : "Name a user or a client id.";
+}
 
 const Edit = () => (
     <Dialog title="Set a quota" action="Save" isReady={(values) => !!sentence(quotaOf(values))} submit={(values) => change("PUT", "quotas", quotaOf(values))}>
@@ -66,6 +71,7 @@ const Edit = () => (
                 )}
                 <small>{"The name <default> stands for everybody without a quota of their own."}</small>
                 <Notice tone="good">{values.value && sentence(quotaOf(values))}</Notice>
+                <Notice tone="warn">{values.value && !sentence(quotaOf(values)) && lackOf(quotaOf(values))}</Notice>
             </>
         )}
     </Dialog>

@@ -3,6 +3,7 @@ import { Dialog, Field, Opens, type Values } from "../page/forms";
 import { Await, Search, searched } from "../page/layout";
 import { useResource } from "../page/live";
 import { actions, amount, minor, Table, text } from "../page/table";
+import { visibleName } from "../page/words";
 
 interface User {
     name: string;
@@ -53,7 +54,7 @@ export function Users() {
                         sort="Name"
                         empty="There are no SCRAM users yet."
                         columns={[
-                            text("Name", (user) => user.name, "short"),
+                            text("Name", (user) => visibleName(user.name), "short"),
                             text("Mechanism", (user) => mechanisms[user.mechanism]),
                             minor(amount("Iterations", (user) => user.iterations)),
                             actions((user) => (

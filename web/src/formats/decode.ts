@@ -11,6 +11,8 @@ export interface Format {
 
 export interface Decoded {
     text: string | null;
+    /** The text as it is stored, if that differs in its escapes. */
+    exact?: string;
     format: string;
     /** The Protobuf message. */
     message?: string | null;
@@ -56,10 +58,10 @@ function toFloat(bytes: Uint8Array) {
 }
 
 /** Throws unless JSON follows what a registry's serializer or a byte order mark has put in front of it. */
-function toJsonText(bytes: Uint8Array, { isCut }: Context) {
+function toJson(bytes: Uint8Array, { isCut }: Context) {
     const text = toTextIn("utf-8", bytes.subarray(prefixLength(bytes)), isCut).replace(/^\ufeff/, "");
     if (!isCut) JSON.parse(text);
-    return unescaped(text);
+    return { text: unescaped(text), exact: text, format: "JSON" };
 }
 
 const decoder =
@@ -89,13 +91,13 @@ export const isBinary = (text: string) => /[\0-\x08\x0e-\x1a]/.test(text);
 const jsonStart = /^\s*(\{\s*["}]|\[\s*([[{"\]]|(-?[\d.eE+-]+|true|false|null)\s*[,\]])|")/;
 
 export const detect = decoder("Text", (bytes, context): Decoded => {
-    const json = attempt(() => toJsonText(bytes, context), "");
-    if (json !== "" && jsonStart.test(json)) return { text: json, format: "JSON" };
+    const json = attempt(() => toJson(bytes, context), undefined);
+    if (json && jsonStart.test(json.text)) return json;
     const text = attempt(() => toTextIn("utf-8", bytes, context.isCut), "\0");
     return isBinary(text) ? { text: toHex(bytes), format: "Hex" } : { text, format: "Text" };
 });
 
-function attempt(read: () => string, otherwise: string) {
+function attempt<T>(read: () => T, otherwise: T) {
     try {
         return read();
     } catch {
@@ -106,9 +108,15 @@ function attempt(read: () => string, otherwise: string) {
 /** Whether the node decodes the format with a pasted schema. */
 export const hasSchema = ({ name }: Format) => name === "Avro" || name === "Protobuf";
 
+function standardName(encoding: string) {
+    const name = attempt(() => new TextDecoder(encoding).encoding, "");
+    if (!name) throw new Error(`The encoding "${encoding}" is unknown. Write a name such as utf-8, latin1, euc-kr, shift_jis, gbk or utf-16le.`);
+    return name;
+}
+
 /** Throws if the encoding is unknown. */
 export function decoderOf({ name, encoding }: Format): Decoder {
     if (hasSchema({ name })) return asHex;
-    if (name === "Text") return textIn(new TextDecoder(encoding || "utf-8").encoding);
-    return { JSON: decoder(name, toJsonText), Hex: asHex, Integer: asInteger, Float: decoder(name, toFloat) }[name] ?? detect;
+    if (name === "Text") return textIn(standardName(encoding?.trim() || "utf-8"));
+    return { JSON: decoder(name, toJson), Hex: asHex, Integer: asInteger, Float: decoder(name, toFloat) }[name] ?? detect;
 }

@@ -138,7 +138,7 @@ const Offsets = ({ offsets, isStopped }: { offsets: Offset[]; isStopped: boolean
         label="Offsets"
         rows={offsets}
         sort="Topic"
-        empty="The group has no offsets."
+        empty="The group has no offsets in the topics that you may describe."
         columns={[
             {
                 title: "Topic",

@@ -3,7 +3,7 @@ import { Await, Badge, Facts, figure, Gaps, Heading, link, Outdated, Search, sea
 import { useResource } from "../page/live";
 import { amount, minor, Table, text, type Column } from "../page/table";
 import { duration, number, spaced, total } from "../page/words";
-import { DeadLetterNote } from "./queue";
+import { DeadLetterNote, type ServiceDeadLetters } from "./queue";
 
 /** Of the oldest unread record. */
 export interface Aged {
@@ -13,6 +13,8 @@ export interface Aged {
 
 export interface GroupSummary extends Aged {
     isStuck: boolean;
+    /** Its offsets only record the progress of a mirror or of redrives. */
+    isBookmark: boolean;
     name: string;
     state: string;
     type: string;
@@ -40,9 +42,6 @@ const stateColumn: Column<GroupSummary> = {
 };
 
 export const LagReason = ({ reason }: Pick<GroupSummary, "reason">) => (reason ? <small class="reason">{reason}</small> : null);
-
-/** Its offsets only record a mirror's progress. */
-const mirrorGroup = "barnabas-mirror";
 
 export const ageOf = ({ ageMs, mayBeOlder }: Aged) =>
     ageMs === null ? "–" : `${mayBeOlder ? "over " : ""}${duration(Math.max(ageMs - (ageMs % 1000), 1000))}`;
@@ -98,9 +97,14 @@ export const GroupTable = ({ groups, empty }: { groups: GroupSummary[]; empty: s
 
 /** The leaders report only busy queues, so the others have nothing in flight, unless a report is missing. */
 function QueueTable({ groups }: { groups: GroupSummary[] }) {
-    const { data, error } = useResource<{ queues: QueueTotals[]; notes: string[] }>("queues");
+    const { data, error } = useResource<{ queues: QueueTotals[]; notes: string[]; serviceDeadLetters: ServiceDeadLetters[] }>("queues");
     const totals = new Map(data?.queues.map((queue) => [queue.name, queue]));
     const sum = (field: "inFlight" | "deadLetters") => (group: GroupSummary) => (data?.notes.length === 0 ? (totals.get(group.name)?.[field] ?? 0) : null);
+    function deadLetters(group: GroupSummary) {
+        const ofService = data?.serviceDeadLetters.filter((topic) => topic.group === group.name) ?? [];
+        if (ofService.length) return total([...ofService.map((topic) => topic.records), totals.get(group.name)?.deadLetters ?? 0]);
+        return group.state === "Empty" && !totals.has(group.name) ? null : sum("deadLetters")(group);
+    }
     const state = (group: GroupSummary) =>
         totals.get(group.name)?.hasProblem ? (
             <Badge tone="bad">Dead letters fail</Badge>
@@ -123,7 +127,7 @@ function QueueTable({ groups }: { groups: GroupSummary[] }) {
                     nameColumn,
                     { ...stateColumn, cell: state },
                     minor(amount("In flight", sum("inFlight"))),
-                    minor(amount("Dead letters", (group) => (group.state === "Empty" && !totals.has(group.name) ? null : sum("deadLetters")(group)))),
+                    minor(amount("Dead letters", deadLetters)),
                     lagColumn,
                 ]}
             />
@@ -149,7 +153,7 @@ export function Groups() {
                                 Groups: number(rows.length),
                                 Stable: inState(/Stable/),
                                 Rebalancing: inState(/Rebalance|Assigning|Reconciling/),
-                                "Total lag": figure(gaps.length ? null : total(rows.filter((group) => group.name !== mirrorGroup).map((group) => group.lag))),
+                                "Total lag": figure(gaps.length ? null : total(rows.filter((group) => !group.isBookmark).map((group) => group.lag))),
                             }}
                         />
                         <div class="row">

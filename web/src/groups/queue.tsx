@@ -26,6 +26,13 @@ interface SharePartition {
     problem: string | null;
 }
 
+/** A dead-letter topic that a queue service writes itself. */
+export interface ServiceDeadLetters {
+    group: string;
+    topic: string;
+    records: Figure;
+}
+
 export interface QueueDescription {
     time: number;
     notes: string[];
@@ -35,6 +42,7 @@ export interface QueueDescription {
     /** Empty if the group keeps no dead letters, and null if that is unknown. */
     deadLetterTopic: string | null;
     deadLetterRecords: Figure;
+    serviceDeadLetters: ServiceDeadLetters[];
     deadLetterWarning: string | null;
     partitions: SharePartition[];
 }
@@ -50,6 +58,8 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
     const { time, notes, state, coordinator, members, deadLetterTopic, deadLetterWarning, partitions } = data;
     const lags = partitions.filter((row) => row.hasStarted).map((row) => row.lag);
     const lag = lags.length ? total(lags) : null;
+    const letterTopics = [...(deadLetterTopic ? [{ topic: deadLetterTopic, records: data.deadLetterRecords }] : []), ...data.serviceDeadLetters];
+    const hasOnlyService = !deadLetterTopic && letterTopics.length > 0;
     const lines = (textOf: (row: SharePartition) => string | null | false) =>
         partitions.filter(textOf).map((row) => `${row.topic}-${row.partition}: ${textOf(row)}.`.replace(/\.\.$/, "."));
     return (
@@ -78,17 +88,16 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
                 facts={{
                     Lag: lags.length ? figure(lag) : <NoCommits />,
                     "In flight": figure(total(partitions.map((row) => row.inFlight))),
-                    "Dead-letter topic":
-                        deadLetterTopic === null ? (
-                            figure(null)
-                        ) : deadLetterTopic ? (
-                            <>
-                                {link("topic", deadLetterTopic)}
-                                {data.deadLetterRecords !== null && <small>{count(data.deadLetterRecords, "record")}</small>}
-                            </>
-                        ) : (
-                            "None"
-                        ),
+                    "Dead-letter topic": letterTopics.length
+                        ? letterTopics.map(({ topic, records }) => (
+                              <>
+                                  {link("topic", topic)}
+                                  <small>{records !== null && count(records, "record")}</small>
+                              </>
+                          ))
+                        : deadLetterTopic === null
+                          ? figure(null)
+                          : "None",
                     State: spaced(state),
                     Members: members.length,
                     Protocol: "share",
@@ -101,8 +110,8 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
                 tabs={{
                     Partitions: (
                         <>
-                            <Partitions partitions={partitions} />
-                            <DeadLetterNote />
+                            <Partitions partitions={partitions} countsDeadLetters={!hasOnlyService} />
+                            {!hasOnlyService && <DeadLetterNote />}
                         </>
                     ),
                     Members: <Members members={members} />,
@@ -141,12 +150,12 @@ const DeleteOffsets = ({ group, topics }: { group: string; topics: string[] }) =
     </Dialog>
 );
 
-const Partitions = ({ partitions }: { partitions: SharePartition[] }) => (
+const Partitions = ({ partitions, countsDeadLetters }: { partitions: SharePartition[]; countsDeadLetters: boolean }) => (
     <Table<SharePartition>
         label="Partitions"
         rows={partitions}
         sort="Topic"
-        empty="The group has no partitions yet."
+        empty="The group has no partitions in the topics that you may describe."
         columns={[
             {
                 title: "Topic",
@@ -175,7 +184,7 @@ const Partitions = ({ partitions }: { partitions: SharePartition[] }) => (
             minor(amount("End offset", (row) => row.end)),
             minor(amount("In flight", (row) => row.inFlight)),
             minor(amount("Released", (row) => row.released)),
-            minor(amount("Dead letters", (row) => row.deadLetters)),
+            ...(countsDeadLetters ? [minor(amount<SharePartition>("Dead letters", (row) => row.deadLetters))] : []),
             { ...amount("Lag", (row) => row.lag), cell: (row) => (row.hasStarted ? figure(row.lag) : <NoCommits />) },
         ]}
     />

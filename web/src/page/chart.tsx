@@ -5,7 +5,9 @@ import { offsetAt, time } from "./time";
 import { duration } from "./words";
 
 const spanMs = 3_600_000,
-    mostSeries = 20;
+    mostSeries = 20,
+    /** Readings come every few seconds, unless the page is closed or hidden. */
+    longestStepMs = 15_000;
 
 /** The time axis is the first of these that has room for all readings. */
 const axesMs = [300_000, 900_000, spanMs];
@@ -13,12 +15,15 @@ const axesMs = [300_000, 900_000, spanMs];
 export interface Sample {
     at: number;
     value: number;
+    /** The next reading had no value. */
+    isBeforeGap?: boolean;
 }
 
 function record(series: string, at: number, value: Figure) {
     const histories = new Map<string, Sample[]>(JSON.parse(sessionStorage.getItem(storageKey("charts")) ?? "[]"));
     const samples = histories.get(series)?.filter((sample) => sample.at < at && at - sample.at < spanMs) ?? [];
     if (value !== null) samples.push({ at, value });
+    else if (samples.length) samples.at(-1)!.isBeforeGap = true;
     histories.delete(series);
     sessionStorage.setItem(storageKey("charts"), JSON.stringify([...histories.set(series, samples)].slice(-mostSeries)));
     return samples;
@@ -26,6 +31,17 @@ function record(series: string, at: number, value: Figure) {
 
 /** Adds a reading to the last hour of a series, which outlasts a reload of the tab. */
 export const useSamples = (series: string, at: number, value: Figure) => useMemo(() => record(series, at, value), [at]);
+
+/** Splits the samples wherever nothing was measured. */
+function runsOf(samples: Sample[]) {
+    const runs: Sample[][] = [];
+    samples.forEach((sample, index) => {
+        const before = samples[index - 1];
+        if (!before || before.isBeforeGap || sample.at - before.at > longestStepMs) runs.push([]);
+        runs.at(-1)!.push(sample);
+    });
+    return runs;
+}
 
 interface Props {
     title: string;
@@ -45,7 +61,7 @@ export function Chart({ title, quantity, state, samples, now, format }: Props) {
     const height = (value: number) => 100 - (100 * value) / (peak || 1);
     const axisMs = axesMs.find((ms) => !last || now - first.at <= ms) ?? spanMs;
     const across = (at: number) => 100 - (100 * (now - at)) / axisMs;
-    const points = samples.map(({ at, value }) => `${across(at)},${height(value)}`).join(" ");
+    const pointsOf = (run: Sample[]) => run.map(({ at, value }) => `${across(at)},${height(value)}`).join(" ");
     return (
         <figure class="card">
             <figcaption class="row">
@@ -61,14 +77,14 @@ export function Chart({ title, quantity, state, samples, now, format }: Props) {
                 role="img"
                 aria-label={last ? `${quantity} went from ${format(first.value)} to ${format(last.value)}` : state}
             >
-                {last && (
+                {runsOf(samples).map((run) => (
                     <>
-                        <polygon points={`${across(first.at)},100 ${points} ${across(last.at)},100`} />
-                        <polyline points={points} />
+                        <polygon points={`${across(run[0].at)},100 ${pointsOf(run)} ${across(run.at(-1)!.at)},100`} />
+                        <polyline points={pointsOf(run)} />
                         {/* A dot that the scaling leaves round, so that a single reading shows too. */}
-                        <path d={`M${across(last.at)},${height(last.value)}h0`} />
+                        <path d={`M${pointsOf(run.slice(-1))}h0`} />
                     </>
-                )}
+                ))}
             </svg>
             <div class="row">
                 <small>{duration(axisMs)} ago</small>

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Figure, Loaded } from "./api";
 import { href, page, parameter, setParameters } from "./route";
 import { session } from "./session";
-import { number, visible } from "./words";
+import { number, visible, visibleName } from "./words";
 
 export interface Parent {
     children?: ComponentChildren;
@@ -45,7 +45,7 @@ export const alarm = (value: number, tone: "warn" | "bad") => <span class={value
 /** Lets a long name wrap after its dots. */
 export const wrapping = (name: string) => name.split(/(?<=\.)/).flatMap((part) => [part, <wbr />]);
 
-export const link = (kind: "topic" | "group" | "subject", name: string) => <a href={href(kind, { [kind]: name })}>{visible(name) || "(no name)"}</a>;
+export const link = (kind: "topic" | "group" | "subject", name: string) => <a href={href(kind, { [kind]: name })}>{visibleName(name) || "(no name)"}</a>;
 
 /** Takes the focus, so that keyboards and screen readers start at the new page. */
 export function Heading({ title, note, children }: Parent & { title: string; note?: string | null }) {

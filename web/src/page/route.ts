@@ -1,4 +1,5 @@
 // The page, its tab, search and order live in the URL's fragment, so that every view can be bookmarked and shared.
+import { useLayoutEffect } from "preact/hooks";
 import { url } from "./api";
 
 const current = () => new URL(`page:${location.hash.replace(/^#\/*/, "")}`);
@@ -13,6 +14,18 @@ export const href = (page: string, query: Record<string, string>) => `#/${url(pa
 export function showPage(page: string) {
     history.pushState(null, "", `#/${page}`);
     dispatchEvent(new Event("hashchange"));
+}
+
+/** For a dialog that feels like a page: Back closes it, as every navigation does, but stays on the page behind it. */
+export function useStayOnBack() {
+    useLayoutEffect(() => {
+        const { href } = location,
+            closed = new AbortController();
+        let isTraversal = false;
+        window.navigation?.addEventListener("currententrychange", ({ navigationType }) => (isTraversal = navigationType === "traverse"), closed);
+        addEventListener("popstate", () => isTraversal && history.pushState(null, "", href), closed);
+        return () => closed.abort();
+    }, []);
 }
 
 /** Changes parameters without a new entry in the history. Empty ones are dropped. */

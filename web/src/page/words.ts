@@ -23,10 +23,13 @@ export const spaced = (name: string) => name.replace(/\B[A-Z]/g, (letter) => ` $
 export const visible = (text: string) =>
     text.replace(/(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}]/gu, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
+/** Also shows the spaces at the ends of a name, which would make it look like another. */
+export const visibleName = (name: string) => visible(name).replace(/^\s+|\s+$/g, (spaces) => "␣".repeat(spaces.length));
+
 /** Sums figures; unknown if any of them is. */
 export const total = (figures: (number | null)[]) => figures.reduce((sum, figure) => (sum === null || figure === null ? null : sum + figure), 0);
 
-/** Reads lines of name=value. */
+/** Reads lines of name=value. A value keeps its spaces. */
 export const pairs = (text: string) =>
     text
         .split("\n")
@@ -34,5 +37,5 @@ export const pairs = (text: string) =>
         .map((line) => {
             const at = line.indexOf("=");
             if (at < 1) throw new Error(`Write "${line}" as name=value.`);
-            return [line.slice(0, at).trim(), line.slice(at + 1).trim()];
+            return [line.slice(0, at).trim(), line.slice(at + 1)];
         });

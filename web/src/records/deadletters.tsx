@@ -5,6 +5,7 @@ import { Dialog, Field, staysOpen, type Values } from "../page/forms";
 import { Await, link, Notice } from "../page/layout";
 import { amount, Table, text } from "../page/table";
 import { count, visible } from "../page/words";
+import { useChoice, type Place } from "./choice";
 import type { KafkaRecord } from "./search";
 
 interface Preview {
@@ -13,15 +14,36 @@ interface Preview {
     records: number;
     strays: number;
     old: number;
+    repeated: number;
+    withoutCopy: number;
     isCut: boolean;
+    warnings: string[];
     kinds: { failure: string; topic: string; records: number }[];
 }
 
-export const holdsDeadLetters = (topic: string) => topic.endsWith(".dead-letter");
+export const holdsDeadLetters = (topic: string) => topic.endsWith(".dead-letter") || topic.startsWith("dlq.");
+
+const isFromBroker = ({ headers }: KafkaRecord) => headers.some(({ key }) => key === "__dlq.errors.offset");
+
+/** Whether redrives keep track of the record. */
+export const isDeadLetter = (topic: string, record: KafkaRecord) => holdsDeadLetters(topic) || (isFromBroker(record) && topic !== originOf(record).topic);
+
+/** A broker's dead letter that only says where the failed record is. */
+export const lacksCopy = (record: KafkaRecord) =>
+    isFromBroker(record) &&
+    record.key === null &&
+    record.value === null &&
+    record.headers.every(({ key }) => key.startsWith("__dlq.errors.") || key === "barnabas-copy-omitted");
+
+/** The query of the page that opens the record on which a broker has given up. */
+export function originOf(record: KafkaRecord) {
+    const [topic, partition, offset] = ["topic", "partition", "offset"].map(headerReader(record, "__dlq.errors."));
+    return { topic, partition, from: "offset", at: offset, record: offset };
+}
 
 /** Where a copy of a record goes unless the user chooses. A dead letter has no use in its own topic. */
 export function resendTarget(topic: string, record: KafkaRecord) {
-    if (holdsDeadLetters(topic)) return topic.replace(/dead-letter$/, "redrive");
+    if (topic.endsWith(".dead-letter")) return topic.replace(/dead-letter$/, "redrive");
     return failureOf(record) || topic.startsWith("dlq.") ? "" : topic;
 }
 
@@ -43,7 +65,7 @@ const headerReader =
 /** Why a share group, a hosted consumer or Spring gave up on a record, by the headers that were added; undefined for other records. */
 export function failureOf(record: KafkaRecord) {
     const has = (name: string) => record.headers.some(({ key }) => key === name);
-    if (has("__dlq.errors.offset")) return queueFailure(record);
+    if (isFromBroker(record)) return queueFailure(record);
     if (has("barnabas-exception-type")) return handlerFailure(record);
     const prefix = ["kafka_dlt-", "kafka_"].find((prefix) => has(`${prefix}exception-fqcn`));
     return prefix ? springFailure(record, prefix, has(`${prefix}exception-cause-fqcn`)) : undefined;
@@ -80,20 +102,25 @@ function handlerFailure(record: KafkaRecord) {
     };
 }
 
-export function Redrive({ topic }: { topic: string }) {
+const leftOut = ({ withoutCopy, warnings }: Preview) =>
+    visible([...(withoutCopy ? [`This leaves out ${count(withoutCopy, "dead letter")} without a copy of the failed record.`] : []), ...warnings].join(" "));
+
+export function Redrive({ topic, selected }: { topic: string; selected?: Place[] }) {
+    const { choice, fields } = useChoice(selected);
     const [preview, setPreview] = useState<Loaded<Preview>>({});
     useLayoutEffect(() => {
         const closed = new AbortController();
-        call<Preview>("POST", url("redrive/preview", { topic }), {}, closed.signal).then(
+        setPreview({});
+        call<Preview>("POST", url("redrive/preview", { topic }), choice, closed.signal).then(
             (data) => setPreview({ data }),
-            (failure) => setPreview({ error: messageOf(failure) }),
+            (failure) => closed.signal.aborted || setPreview({ error: messageOf(failure) }),
         );
         return () => closed.abort();
-    }, [topic]);
+    }, [topic, choice.again]);
 
     const [done, setDone] = useState<{ records: number; target: string }>();
     async function run({ target }: Values) {
-        const { records } = await change<{ records: number }>("POST", url("redrive", { topic }), { target, ends: preview.data!.ends });
+        const { records } = await change<{ records: number }>("POST", url("redrive", { topic }), { target, ends: preview.data!.ends, choice });
         setDone({ records, target });
         return staysOpen;
     }
@@ -109,17 +136,20 @@ export function Redrive({ topic }: { topic: string }) {
     return (
         <Dialog title="Put the dead letters back" action="Put back" isReady={() => !!preview.data?.records} submit={run}>
             <Await resource={preview}>
-                {({ target, records, strays, old, isCut, kinds }) =>
+                {({ target, records, strays, old, repeated, isCut, kinds }) =>
                     records === 0 ? (
-                        <Notice tone="good">No records are waiting to be put back.</Notice>
+                        <Notice tone={isCut ? "warn" : "good"}>
+                            {isCut ? "The search has found nothing in its time. Narrow it, or use barnabas redrive." : "No records are waiting to be put back."}
+                        </Notice>
                     ) : (
                         <>
                             <p>
                                 {count(records, "record")} will be copied, and will also stay in this topic.{" "}
-                                {isCut && "More are waiting: repeat this afterwards, or use barnabas redrive."}
+                                {isCut && "More may be waiting: repeat this afterwards, or use barnabas redrive."}
                             </p>
+                            <Notice tone="warn">{repeated > 0 && `This repeats ${count(repeated, "record")} from an earlier redrive.`}</Notice>
                             <Notice tone="warn">
-                                {strays > 0 && `The headers of ${count(strays, "record")} do not name ${target}. All records go to the topic below.`}
+                                {target && strays > 0 && `The headers of ${count(strays, "record")} do not name ${target}. All records go to the topic below.`}
                             </Notice>
                             <Notice tone="warn">
                                 {old > 0 &&
@@ -139,6 +169,8 @@ export function Redrive({ topic }: { topic: string }) {
                     )
                 }
             </Await>
+            <Notice tone="warn">{preview.data && leftOut(preview.data)}</Notice>
+            {fields}
         </Dialog>
     );
 }

@@ -1,5 +1,6 @@
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { fromText, toBase64 } from "../formats/bytes";
+import { csvCell } from "../formats/csv";
 import { detect, type Decoders, type Format } from "../formats/decode";
 import { messageOf } from "../page/api";
 import { bytes, count, visible } from "../page/words";
@@ -27,69 +28,98 @@ export const json: FileFormat = {
     tail: "\n]\n",
 };
 
-/** Where a spreadsheet may begin a cell with a formula. One that splits at semicolons or tabs ignores our quotes, so it also splits at line breaks. */
-const formulaStart = /(?<=^|[;\t\n])(?=(?:[^\S\t\n]|")*[=+\-@])/g;
-
-/** An apostrophe keeps a spreadsheet from running a cell as a formula. */
-const cell = (text: string | null) => (text === null ? "" : `"${visible(text).replace(formulaStart, "'").replaceAll('"', '""')}"`);
-
 export const csv: FileFormat = {
     extension: "csv",
-    head: "partition,offset,timestamp,key,value,headers,transaction\r\n",
+    // Without the byte order mark, Excel does not read the file as UTF-8.
+    head: "\ufeffpartition,offset,timestamp,key,value,headers,transaction\r\n",
     entry(record, _, decoders) {
         const headers = record.headers.map(({ key, value }) => {
             const { text } = detect(value);
             return { key, value: text, valueBase64: value === null || value === toBase64(fromText(text ?? "")) ? undefined : value };
         });
         const texts = [read(record, "key", decoders).text, read(record, "value", decoders).text, JSON.stringify(headers)];
-        return `${[record.partition, record.offset, record.timestamp, ...texts.map(cell), record.transaction].join()}\r\n`;
+        return `${[record.partition, record.offset, record.timestamp, ...texts.map(csvCell), record.transaction].join()}\r\n`;
     },
     tail: "",
 };
 
 const chosen = ({ name, encoding }: Format) => (name === "Detect" ? undefined : { name, encoding: encoding ? new TextDecoder(encoding).encoding : undefined });
 
+/** What a live tail shows, and whether it has passed over or dropped records. */
+interface Tail {
+    records: KafkaRecord[];
+    skipped: number;
+    dropped: number;
+    gaps: string[];
+}
+
 /** Oldest first, so that an import leaves each key with its newest value. */
-async function* oldestFirst(topic: string, query: Query, shown: KafkaRecord[], signal: AbortSignal) {
+async function* oldestFirst(topic: string, query: Query, tail: Tail, signal: AbortSignal) {
     if (query.from !== "live") return yield* pagesOf(topic, query.from === "newest" ? { ...query, from: "oldest" } : query, signal);
-    for (const record of [...shown].reverse())
-        yield { records: [record.whole || query.export ? await reread(topic, record, query, signal) : record], gaps: [] };
+    yield { records: [], gaps: [...tail.gaps, ...(tail.skipped || tail.dropped ? ["The live tail has not kept every record."] : [])] };
+    for (const record of tail.records.toReversed()) yield await reread(topic, record, query, signal);
 }
 
 /** The browser holds the whole file until it is saved. */
 const maxFileBytes = 2 ** 30;
 
+interface State {
+    /** Set while the download runs. */
+    read?: number;
+    stop?: () => void;
+    error?: string;
+}
+
+/** By topic. A download goes on when the user leaves its page. */
+const states = new Map<string, State>();
+
+function report(topic: string, state: State) {
+    states.set(topic, state);
+    dispatchEvent(new Event("download"));
+}
+
 /** Saves all records of a query, or those that a live tail shows. A file that lacks some says so in its name. */
-export function useDownload(topic: string, query: Query, shown: KafkaRecord[], formats: Record<Part, Format>, decoders: Decoders) {
-    const [state, setState] = useState<{ read?: number; error?: string }>({});
-    const running = useRef(new AbortController());
-    useEffect(() => () => running.current.abort("left"), []);
-
-    async function start({ extension, head, entry, tail }: FileFormat) {
-        const { signal } = (running.current = new AbortController());
-        const parts: Blob[] = [],
-            gaps = new Set<string>();
-        let read = 0,
-            size = 0;
-        setState({ read });
-        try {
-            const exported = extension === json.extension ? { key: chosen(formats.key), value: chosen(formats.value) } : undefined;
-            for await (const page of oldestFirst(topic, { ...query, export: exported }, shown, signal)) {
-                if (size > maxFileBytes) throw new Error(`It ends after ${bytes(maxFileBytes)}. Narrow the search, or use the command line.`);
-                const part = new Blob(page.records.map((record, index) => entry(record, read + index === 0, decoders)));
-                parts.push(part);
-                size += part.size;
-                read += page.records.length;
-                page.gaps.forEach((gap) => gaps.add(gap));
-                setState({ read });
-            }
-        } catch (failure) {
-            gaps.add(signal.aborted ? "You have stopped it." : messageOf(failure));
+export async function saveRecords(topic: string, query: Query, shown: Tail, file: FileFormat, formats: Record<Part, Format>, decoders: Decoders) {
+    const running = new AbortController();
+    const stop = () => running.abort();
+    const parts: Blob[] = [],
+        gaps = new Set<string>();
+    let read = 0,
+        size = 0,
+        unreadable = 0;
+    addEventListener("beforeunload", (event) => event.preventDefault(), running);
+    report(topic, { read, stop });
+    try {
+        const exported = file === json ? { key: chosen(formats.key), value: chosen(formats.value) } : undefined;
+        for await (const page of oldestFirst(topic, { ...query, export: exported }, shown, running.signal)) {
+            if (size > maxFileBytes) throw new Error(`It ends after ${bytes(maxFileBytes)}. Narrow the search, or use the command line.`);
+            const part = new Blob(page.records.map((record, index) => file.entry(record, read + index === 0, decoders)));
+            parts.push(part);
+            size += part.size;
+            read += page.records.length;
+            unreadable += ("unreadable" in page && page.unreadable?.records) || 0;
+            page.gaps.forEach((gap) => gaps.add(gap));
+            report(topic, { read, stop });
         }
-        if (signal.reason === "left") return;
-        if (read || !gaps.size) download(`${topic}${gaps.size ? "-incomplete" : ""}.${extension}`, new Blob([head, ...parts, tail]));
-        setState(gaps.size ? { error: `The download is incomplete, with ${count(read, "record")}. ${[...gaps].join(" ")}` } : {});
+    } catch (failure) {
+        gaps.add(running.signal.aborted ? "You have stopped it." : messageOf(failure));
     }
+    stop();
+    if (unreadable) gaps.add(`The filter has left out ${count(unreadable, "record")} whose fields it cannot read.`);
+    if (read || !gaps.size) download(`${topic}${gaps.size ? "-incomplete" : ""}.${file.extension}`, new Blob([file.head, ...parts, file.tail]));
+    report(topic, gaps.size ? { error: `The download is incomplete, with ${count(read, "record")}. ${[...gaps].slice(0, 6).join(" ")}` } : {});
+}
 
-    return { ...state, start, stop: () => running.current.abort() };
+/** The state of a topic's download. An error is forgotten once the user has left the page that showed it. */
+export function useDownload(topic: string): State {
+    const [, setTimesChanged] = useState(0);
+    useLayoutEffect(() => {
+        const left = new AbortController();
+        addEventListener("download", () => setTimesChanged((times) => times + 1), left);
+        return () => {
+            left.abort();
+            if (states.get(topic)?.error) states.delete(topic);
+        };
+    }, [topic]);
+    return states.get(topic) ?? {};
 }

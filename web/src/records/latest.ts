@@ -25,7 +25,7 @@ export const pauses = (added: Pick<Progress, "values" | "size">, ms: number) => 
 
 /** Why the search cannot go on, if it has reached a limit. */
 export function limitOf({ values, size, keyLimit }: Pick<Progress, "values" | "size" | "keyLimit">) {
-    if (keyLimit) return `The console follows at most ${number(keyLimit)} keys, including those that are deleted or do not match.`;
+    if (keyLimit) return `The console follows at most ${number(keyLimit)} keys, including those that are deleted or whose values do not match.`;
     if (values >= maxValues || size >= maxSize) return "The page cannot hold more values.";
 }
 

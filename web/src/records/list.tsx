@@ -6,8 +6,9 @@ import { Badge } from "../page/layout";
 import { amount, minor, Table, text, usePhone, type Column } from "../page/table";
 import { Offset, time } from "../page/time";
 import { visible } from "../page/words";
+import { DeadLetterSelection } from "./choice";
 import { coloured } from "./colours";
-import { failureOf } from "./deadletters";
+import { failureOf, holdsDeadLetters } from "./deadletters";
 import { read } from "./reading";
 import { RecordDetail } from "./record";
 import type { KafkaRecord, Part } from "./search";
@@ -59,7 +60,17 @@ const rowOf = (topic: string, record: KafkaRecord, decoders: Decoders) => ({
 
 type Row = ReturnType<typeof rowOf>;
 
-export function RecordTable({ topic, records, decoders, empty }: { topic: string; records: KafkaRecord[]; decoders: Decoders; empty: string }) {
+interface Props {
+    topic: string;
+    records: KafkaRecord[];
+    decoders: Decoders;
+    empty: string;
+}
+
+export const RecordTable = (props: Props) =>
+    holdsDeadLetters(props.topic) ? <DeadLetterSelection {...props}>{(state) => <Rows {...props} state={state} />}</DeadLetterSelection> : <Rows {...props} />;
+
+function Rows({ topic, records, decoders, empty, state }: Props & { state?: Column<Row> }) {
     // Each record is decoded once, however many pages follow it.
     const decoded = useMemo(() => new WeakMap<KafkaRecord, Row>(), [decoders]);
     const rows = records.map((record) => decoded.get(record) ?? decoded.set(record, rowOf(topic, record, decoders)).get(record)!);
@@ -104,6 +115,7 @@ export function RecordTable({ topic, records, decoders, empty }: { topic: string
             empty={empty}
             showsAll
             columns={[
+                ...(state ? [state] : []),
                 {
                     title: "Time",
                     style: "minor",

@@ -5,8 +5,9 @@ import { Dialog, Field, type Values } from "../page/forms";
 import { Notice } from "../page/layout";
 import { session } from "../page/session";
 import { visible } from "../page/words";
+import { ResendFields } from "./choice";
 import { coloured } from "./colours";
-import { resendTarget } from "./deadletters";
+import { isDeadLetter, resendTarget } from "./deadletters";
 import { draftOf, isEdited, recordOf } from "./draft";
 import { languageOf } from "./reading";
 import type { KafkaRecord, Part, SchemaType } from "./search";
@@ -70,7 +71,7 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
 
     async function send(values: Values) {
         const target = values.topic?.trim() ?? topic;
-        const record = { ...recordOf(values, original), checkSchemas: !values.unchecked };
+        const record = { ...recordOf(values, original), checkSchemas: !values.unchecked, deadLetter: letterOf(values) };
         try {
             const place = await change<Produced>("POST", url("records", { topic: target }), record);
             dispatchEvent(new CustomEvent("produced", { detail: { ...place, topic: target } }));
@@ -79,6 +80,9 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
             throw failure;
         }
     }
+
+    const letterOf = ({ counts, again }: Values) =>
+        original && counts ? { topic, partition: original.partition, offset: original.offset, again: !!again } : undefined;
 
     function partition(values: Values) {
         // The original's producer may have had another partitioner than ours.
@@ -99,6 +103,7 @@ export function Produce({ topic, original }: { topic: string; original?: KafkaRe
                                 <Field label="To the topic" name="topic" initial={resendTarget(topic, original)} required />
                                 {partition(values)}
                             </div>
+                            {isDeadLetter(topic, original) && <ResendFields counts={!!values.counts} />}
                         </>
                     )}
                     <div class="fields">

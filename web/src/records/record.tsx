@@ -5,13 +5,13 @@ import { indent } from "../formats/json";
 import { loaded, type Loaded } from "../page/api";
 import { Dialog } from "../page/forms";
 import { Await, Badge, Notice } from "../page/layout";
-import { href } from "../page/route";
+import { href, useStayOnBack } from "../page/route";
 import { session } from "../page/session";
 import { Table, text } from "../page/table";
 import { offsetAt, time } from "../page/time";
 import { bytes, visible } from "../page/words";
 import { coloured, isJson } from "./colours";
-import { failureOf, headerText } from "./deadletters";
+import { failureOf, headerText, lacksCopy, originOf } from "./deadletters";
 import { download } from "./download";
 import { HexDump } from "./hex";
 import { Produce } from "./produce";
@@ -38,6 +38,7 @@ export function RecordDetail({ topic, records, first, decoders }: { topic: strin
     const [fetched, setFetched] = useState<Loaded<KafkaRecord> & { of?: KafkaRecord }>({});
     const whole: Loaded<KafkaRecord> = !preview.whole ? { data: preview } : fetched.of === preview ? fetched : {};
     const [isResending, setResending] = useState(false);
+    useStayOnBack();
     useLayoutEffect(() => {
         const closed = new AbortController();
         loaded(wholeOf(topic, preview, closed.signal)).then((news) => closed.signal.aborted || setFetched({ ...news, of: preview }));
@@ -77,7 +78,7 @@ export function RecordDetail({ topic, records, first, decoders }: { topic: strin
                     <button type="button" onClick={copyLink}>
                         Copy link
                     </button>
-                    {!session().isReadOnly && (
+                    {!session().isReadOnly && !lacksCopy(preview) && (
                         <button type="button" disabled={!whole.data} onClick={() => setResending(true)}>
                             Send again
                         </button>
@@ -92,6 +93,12 @@ export function RecordDetail({ topic, records, first, decoders }: { topic: strin
                             {record.transaction && `Consumers with read_committed do not see this record: it is ${record.transaction}.`}
                         </Notice>
                         <Notice tone="warn">{failureOf(record)?.full}</Notice>
+                        {lacksCopy(record) && (
+                            <Notice>
+                                This dead letter has no copy of the failed record. <a href={href("topic", originOf(record))}>Open the original</a> to send it
+                                again.
+                            </Notice>
+                        )}
                         <Section key={`key ${at}`} title="Key" part="key" topic={topic} record={record} decoders={decoders} />
                         <Section key={`value ${at}`} title="Value" part="value" topic={topic} record={record} decoders={decoders} />
                         {record.headers.length > 0 && (
@@ -110,7 +117,7 @@ export function RecordDetail({ topic, records, first, decoders }: { topic: strin
 
 function Section({ title, part, topic, record, decoders }: { title: string; part: Part; topic: string; record: KafkaRecord; decoders: Decoders }) {
     const [outcome, setOutcome] = useState("");
-    const { text, format, fault, schema, message } = useMemo(() => read(record, part, decoders, topic), [record]);
+    const { text, exact, format, fault, schema, message } = useMemo(() => read(record, part, decoders, topic), [record]);
     const raw = useMemo(() => fromBase64(record[part] ?? ""), [record]);
     if (text === null)
         return (
@@ -118,7 +125,7 @@ function Section({ title, part, topic, record, decoders }: { title: string; part
                 <b>{title}</b> <span class="muted">null</span>
             </p>
         );
-    const copy = () => copyText(part, visible(text)).then(setOutcome);
+    const copy = () => copyText(part, visible(exact ?? text)).then(setOutcome);
     return (
         <>
             <div class="row">

@@ -1,17 +1,17 @@
-import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { decoderOf, hasSchema } from "../formats/decode";
-import { Field, Opens, optionalNumber, submitting, valuesOf, type Values } from "../page/forms";
+import { Field, Opens, submitting, valuesOf, type Values } from "../page/forms";
 import { Gaps, Lines, Notice } from "../page/layout";
 import { href, parameter, setParameters } from "../page/route";
 import { time, timeIn, zone } from "../page/time";
 import { bytes, count, visible } from "../page/words";
-import { csv, json, useDownload } from "./download";
+import { csv, json, saveRecords, useDownload, type FileFormat } from "./download";
 import { Formats, pastedSchemas, savedFormats } from "./formats";
 import { incompleteness } from "./latest";
 import { LinkedRecord } from "./link";
 import { RecordTable } from "./list";
 import type { Produced } from "./produce";
-import { offsetsIn, useSearch } from "./search";
+import { offsetsIn, shownSearch, useSearch } from "./search";
 
 const origins = {
     newest: "Newest first",
@@ -35,29 +35,20 @@ const examples = {
 };
 
 export function Records({ topic, isCompacted }: { topic: string; isCompacted: boolean }) {
-    const from = parameter("from") || "newest",
-        at = optionalNumber(parameter("at")),
-        until = optionalNumber(parameter("until")),
-        filter = parameter("filter");
+    const { from, at, until, filter } = shownSearch();
     const [formats, setFormats] = useState(() => savedFormats(topic));
     const decoders = useMemo(() => ({ key: decoderOf(formats.key), value: decoderOf(formats.value) }), [formats]);
     const hasPastedSchema = Object.values(formats).some(hasSchema);
-    const query = {
-        from,
-        at,
-        until,
-        filter,
-        partition: optionalNumber(parameter("partition")),
-        preview: !hasPastedSchema,
-        ...pastedSchemas(formats),
-    };
+    const currentQuery = () => ({ ...shownSearch(), preview: !hasPastedSchema, ...pastedSchemas(formats) });
+    const query = currentQuery();
     const search = useSearch(topic, query);
     const [produced, setProduced] = useState<Produced>();
     // Only a phone hides the options. It shows those that narrow the list.
     const [wantsOptions, setWantsOptions] = useState<boolean>();
     const showsOptions = wantsOptions ?? ((from !== "newest" && !search.isLatest) || until !== undefined || query.partition !== undefined);
     const optional = showsOptions ? "" : "folded";
-    const saving = useDownload(topic, query, search.records, formats, decoders);
+    const saving = useDownload(topic);
+    const form = useRef<HTMLFormElement>(null);
 
     useLayoutEffect(() => {
         function show(event: Event) {
@@ -81,6 +72,13 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
         search.restart();
     }
 
+    /** Takes what the fields show, even if the user has not searched for it yet. */
+    function save(file: FileFormat) {
+        if (!form.current!.reportValidity()) return;
+        apply(valuesOf(form.current!));
+        saveRecords(topic, currentQuery(), search, file, formats, decoders);
+    }
+
     const left = offsetsIn(search.rest);
     const lack =
         search.isLatest &&
@@ -97,15 +95,17 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
         search.isLive ? (search.isBusy ? "Live" : "Paused") : search.isBusy && "Searching…",
         count(search.records.length, search.isLatest ? "key" : "record"),
         search.isLatest && !until && search.beganAt && `as of ${time(search.beganAt).slice(0, -4)}`,
-        until && !search.isLive && "each partition ends at its first later record",
+        until && left && "records whose timestamps are out of order may still follow",
         filter && search.bytesRead && `${bytes(search.bytesRead)} read`,
         left && `${count(left, "offset")} to go`,
         search.skipped && `${count(search.skipped, "offset")} skipped to keep up`,
+        search.dropped && `${count(search.dropped, "older record")} dropped`,
         saving.read && `${count(saving.read, "record")} downloaded`,
     ];
     return (
         <>
             <form
+                ref={form}
                 class={`fields query ${optional}`}
                 onSubmit={submitting(submit)}
                 onChange={(event) => event.target instanceof HTMLSelectElement && apply(valuesOf(event.currentTarget))}
@@ -145,8 +145,8 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
                     {saving.read === undefined ? (
                         !search.isLatest && (
                             <>
-                                <button onClick={() => saving.start(json)}>Download JSON</button>
-                                <button onClick={() => saving.start(csv)}>Download CSV</button>
+                                <button onClick={() => save(json)}>Download JSON</button>
+                                <button onClick={() => save(csv)}>Download CSV</button>
                             </>
                         )
                     ) : (

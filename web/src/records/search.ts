@@ -1,6 +1,8 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { call, messageOf, url } from "../page/api";
+import { optionalNumber } from "../page/forms";
 import { follow } from "../page/live";
+import { parameter } from "../page/route";
 import { limitOf, pauses } from "./latest";
 
 export type Part = "key" | "value";
@@ -35,6 +37,8 @@ export interface KafkaRecord {
     valueAsPasted?: SchemaReading;
     /** Its JSON in a download, if the query asks for that. */
     export?: string;
+    /** Among the latest values: the name by which a later page can withdraw it. */
+    keyId?: string;
     /** The sizes of the whole record, if this is a preview that lacks some of it. */
     whole?: Record<Part | "headers", number>;
 }
@@ -57,6 +61,15 @@ export interface Query {
     export?: Partial<Record<Part, { name: string; encoding?: string }>>;
 }
 
+/** The search that the address names. */
+export const shownSearch = () => ({
+    from: parameter("from") || "newest",
+    at: optionalNumber(parameter("at")),
+    until: optionalNumber(parameter("until")),
+    filter: parameter("filter"),
+    partition: optionalNumber(parameter("partition")),
+});
+
 interface Range {
     low: number;
     high: number;
@@ -68,20 +81,27 @@ interface Page {
     ends: Record<number, number>;
     bytesRead: number;
     gaps: string[];
+    /** Those of the gaps that no later page can fill. */
+    lost?: string[];
+    /** Only in a tail. */
+    topicId?: string;
     meaning?: string;
     unreadable?: { records: number; example: string };
     /** Only for the latest values: the keys that the node has met, what the values alone would hide, and the limit if it is reached. */
     seen?: string;
     notes?: string[];
     keyLimit?: number | null;
+    replaced?: string[];
 }
 
 interface Found extends Omit<Page, "rest" | "ends"> {
     rest?: Range[];
     ends?: Page["ends"];
-    /** The gaps of the first page. A partition that it could not reach is no part of the search, even if it returns. */
+    /** The gaps that stay: deleted records, and partitions that the first page could not reach, even if they return. */
     omitted?: string[];
     skipped: number;
+    /** How many records a tail has pushed off its list. */
+    dropped: number;
     /** For the latest values: the characters of their JSON, and when the search began. */
     size: number;
     beganAt?: number;
@@ -92,19 +112,22 @@ interface Found extends Omit<Page, "rest" | "ends"> {
 const pageSize = 50,
     tailSize = 200;
 
-const nothing: Found = { records: [], bytesRead: 0, gaps: [], skipped: 0, size: 0, isBusy: true };
+const nothing: Found = { records: [], bytesRead: 0, gaps: [], skipped: 0, dropped: 0, size: 0, isBusy: true };
 
 export const offsetsIn = (ranges: Range[] = []) => ranges.reduce((sum, range) => sum + range.high - range.low, 0);
 
 /** Fetches what a preview lacks. */
-export const wholeOf = async (topic: string, record: KafkaRecord, signal?: AbortSignal) => (record.whole ? reread(topic, record, {}, signal) : record);
+export async function wholeOf(topic: string, record: KafkaRecord, signal?: AbortSignal) {
+    if (!record.whole) return record;
+    const { records, gaps } = await reread(topic, record, {}, signal);
+    if (!records.length) throw new Error(gaps.join(" ") || `Offset ${record.offset} of partition ${record.partition} has been deleted since the search.`);
+    return records[0];
+}
 
 /** Reads one whole record again, in the formats of a query. */
-export async function reread(topic: string, { partition, offset }: KafkaRecord, like: Partial<Query>, signal?: AbortSignal) {
+export function reread(topic: string, { partition, offset }: KafkaRecord, like: Partial<Query>, signal?: AbortSignal) {
     const query = { ...like, from: "oldest", preview: false, partition, rest: [{ partition, low: offset, high: offset + 1 }] };
-    const { records, gaps } = await call<Page>("POST", url("records/search", { topic }), query, signal);
-    if (!records.length) throw new Error(gaps.join(" ") || `Offset ${offset} of partition ${partition} has been deleted since the search.`);
-    return records[0];
+    return call<Page>("POST", url("records/search", { topic }), query, signal);
 }
 
 const isStuck = (page: Page, before?: Range[]) => page.gaps.length > 0 && offsetsIn(page.rest) === offsetsIn(before);
@@ -125,16 +148,16 @@ const addUnreadable = ({ unreadable: before }: Found, { unreadable: more }: Page
 const append = (found: Found, page: Page): Found => ({
     ...found,
     ...page,
-    omitted: found.omitted ?? page.gaps,
+    omitted: found.omitted ? [...found.omitted, ...(page.lost ?? [])] : page.gaps,
     gaps: [...new Set([...(found.omitted ?? []), ...page.gaps])],
     records: [...found.records, ...page.records],
     bytesRead: found.bytesRead + page.bytesRead,
     unreadable: addUnreadable(found, page),
 });
 
-const appendLatest = (found: Found, page: Page): Found => ({
+const appendLatest = (found: Found, page: Page, replaced = new Set<string | undefined>(page.replaced)): Found => ({
     ...append(found, page),
-    records: [...found.records, ...page.records].sort((one, other) => other.timestamp - one.timestamp),
+    records: [...found.records.filter(({ keyId }) => !replaced.has(keyId)), ...page.records].sort((one, other) => other.timestamp - one.timestamp),
     notes: [...new Set([...(found.notes ?? []), ...(page.notes ?? [])])],
     size: found.size + JSON.stringify(page.records).length,
 });
@@ -142,16 +165,24 @@ const appendLatest = (found: Found, page: Page): Found => ({
 const isAtLimit = (found: Found) => !!limitOf({ ...found, values: found.records.length });
 
 /** A tail stays at the end of a busy topic, and counts what it passes over. */
-const prepend = (found: Found, page: Page): Found => ({
-    ...found,
-    gaps: page.gaps,
-    meaning: page.meaning,
-    unreadable: addUnreadable(found, page),
-    error: undefined,
-    records: [...page.records, ...found.records].slice(0, tailSize),
-    ends: { ...found.ends, ...page.ends },
-    skipped: found.skipped + (found.ends ? offsetsIn(page.rest) : 0),
-});
+function prepend(before: Found, page: Page): Found {
+    const isNewTopic = !!before.topicId && before.topicId !== page.topicId;
+    const found = isNewTopic ? { ...nothing, ends: {}, notes: ["The topic was deleted and created again. The list has only its new records."] } : before;
+    const records = [...page.records, ...found.records];
+    return {
+        ...found,
+        topicId: page.topicId,
+        omitted: [...(found.omitted ?? []), ...(page.lost ?? [])].slice(-tailSize),
+        gaps: [...page.gaps, ...(found.omitted ?? [])],
+        meaning: page.meaning,
+        unreadable: addUnreadable(found, page),
+        error: undefined,
+        records: records.slice(0, tailSize),
+        ends: { ...found.ends, ...page.ends },
+        skipped: found.skipped + (found.ends ? offsetsIn(page.rest) : 0),
+        dropped: found.dropped + Math.max(records.length - tailSize, 0),
+    };
+}
 
 /** The node reads for a few seconds a call, so this calls again until a page is full. */
 export function useSearch(topic: string, query: Query) {
@@ -171,7 +202,7 @@ export function useSearch(topic: string, query: Query) {
                 url("records/tail", { topic }),
                 signal,
                 ({ data, error }) => setState((found = data ? prepend(found, data) : { ...found, error })),
-                () => ({ ...query, from: undefined, at: undefined, after: found.ends }),
+                () => ({ ...query, from: undefined, at: undefined, after: found.ends, topicId: found.topicId }),
             );
         while (found.isBusy) {
             try {

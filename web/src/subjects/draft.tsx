@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { call, change, loaded, url, type Loaded } from "../page/api";
-import { Dialog, Field, valuesOf, type Values } from "../page/forms";
+import { Dialog, Field, staysOpen, valuesOf, type Values } from "../page/forms";
 import { Lines, Notice, type Parent } from "../page/layout";
 import { href } from "../page/route";
 import { visible } from "../page/words";
@@ -14,18 +14,26 @@ interface Verdict {
 
 const draftOf = ({ schema, schemaType, references }: Values) => ({ schema, schemaType, references: parseReferences(references) });
 
-const DraftFields = ({ from, children }: Parent & { from?: Schema }) => (
+interface Registered {
+    version: number | null;
+    latestVersion: number | null;
+}
+
+/** What the user has typed in each subject's Check tab, which outlasts a look at the other tabs. */
+const drafts = new Map<string, Values>();
+
+const DraftFields = ({ from, typed, children }: Parent & { from?: Schema; typed?: Values }) => (
     <>
         <div class="fields draft">
             {children}
-            <Field label="Type" name="schemaType" options={types} initial={from?.type} />
+            <Field label="Type" name="schemaType" options={types} initial={typed?.schemaType ?? from?.type} />
         </div>
-        <Field label="Schema" name="schema" rows={11} initial={from && print(from)} required />
+        <Field label="Schema" name="schema" rows={11} initial={typed?.schema ?? (from && print(from))} required />
         <Field
             label="References"
             name="references"
             rows={2}
-            initial={from && printReferences(from.references)}
+            initial={typed?.references ?? (from && printReferences(from.references))}
             hint="Optional. One a line, as name = subject version: shop.Address = address 1"
         />
     </>
@@ -33,13 +41,28 @@ const DraftFields = ({ from, children }: Parent & { from?: Schema }) => (
 
 /** Starts from the latest version, if there is one. */
 export function Register({ subject, name, from }: { subject?: string; name?: string; from?: Schema }) {
+    const [known, setKnown] = useState<Registered>();
     async function register(values: Values) {
-        const query = { subject: subject ?? values.subject };
-        await change("POST", url("subject", query), draftOf(values));
+        const query = { subject: subject ?? values.subject.trim() };
+        const registered = await change<Registered>("POST", url("subject", query), draftOf(values));
+        if (registered.version !== registered.latestVersion) {
+            setKnown(registered);
+            return staysOpen;
+        }
         location.hash = href("subject", query);
     }
     return (
-        <Dialog title={subject ? `Register a version of ${subject}` : "Register a schema"} action="Register" submit={register}>
+        <Dialog
+            title={subject ? `Register a version of ${subject}` : "Register a schema"}
+            action="Register"
+            submit={register}
+            onValues={() => setKnown(undefined)}
+        >
+            <Notice tone="warn">
+                {known &&
+                    `The subject already has this schema${known.version ? ` as version ${known.version}` : ""}, and version ${known.latestVersion} stays the latest. ` +
+                        "To go back to it, delete the later versions."}
+            </Notice>
             <DraftFields from={from}>
                 {!subject && <Field label="Subject" name="subject" initial={name} placeholder="A topic's name with -value or -key" required />}
             </DraftFields>
@@ -67,6 +90,7 @@ export function Check({ subject, level, from }: { subject: string; level: string
     // A version that is registered meanwhile must not replace what the user has typed.
     const start = useRef(from),
         isTouched = useRef(false);
+    const [typed] = useState(drafts.get(subject));
     if (from && !isTouched.current) start.current = from;
 
     const form = useRef<HTMLFormElement>(null);
@@ -75,6 +99,7 @@ export function Check({ subject, level, from }: { subject: string; level: string
     /** A verdict is only about the text that was sent. */
     function forget() {
         isTouched.current = true;
+        drafts.set(subject, valuesOf(form.current!));
         setResult({});
         return ++latest.current;
     }
@@ -89,7 +114,7 @@ export function Check({ subject, level, from }: { subject: string; level: string
 
     return (
         <form class="card stack padded" ref={form} onInput={forget} onSubmit={check}>
-            <DraftFields from={start.current} />
+            <DraftFields from={start.current} typed={typed} />
             <div class="row">
                 <p class="muted">{level && `${worded(level)}: ${meaningOf(level) ?? ""}`}</p>
                 <button class="primary">Check compatibility</button>

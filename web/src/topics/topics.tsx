@@ -148,7 +148,7 @@ export function Topics() {
     );
 }
 
-const settingsIn = (text: string) => pairs(text).map(([name, value]) => [name, withoutUnit(name, value)]);
+const settingsIn = (text: string) => pairs(text).map(([name, value]) => [name, withoutUnit(name, value.trim())]);
 
 function settingsHint(text = "") {
     try {

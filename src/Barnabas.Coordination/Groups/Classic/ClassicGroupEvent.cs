@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
 
@@ -30,7 +31,7 @@ internal static class ClassicGroupEvent
 
     public sealed record GenerationBegins(string Group, int Generation, int Count, string? Leader) : GroupEvent(Group, LogLevel.Information)
     {
-        public override string Text => $"generation {Generation} has {Count} members, led by {Leader}";
+        public override string Text => $"generation {Generation} has {Wording.Count(Count, "member")}, led by {Leader}";
     }
 
     public sealed record Emptied(string Group, int Generation) : GroupEvent(Group, LogLevel.Information)
@@ -50,17 +51,17 @@ internal static class ClassicGroupEvent
 
     public sealed record NobodyJoined(string Group, int Count) : GroupEvent(Group, LogLevel.Warning)
     {
-        public override string Text => $"nobody of {Count} members joined again in time; waits for their sessions to end";
+        public override string Text => $"nobody of {Wording.Count(Count, "member")} joined again in time; waits for their sessions to end";
     }
 
     public sealed record Assigned(string Group, int Generation, string Leader, int Count) : GroupEvent(Group, LogLevel.Information)
     {
-        public override string Text => $"assignment of generation {Generation} from its leader {Leader}, for {Count} members";
+        public override string Text => $"assignment of generation {Generation} from its leader {Leader}, for {Wording.Count(Count, "member")}";
     }
 
     public sealed record WithoutAssignment(string Group, int Generation, int Count, string Member) : GroupEvent(Group, LogLevel.Warning)
     {
-        public override string Text => $"generation {Generation}: no assignment for {Count} members, first {Member}";
+        public override string Text => $"generation {Generation}: no assignment for {Wording.Count(Count, "member")}, first {Member}";
     }
 
     public sealed record AssignmentNotRecorded(string Group, int Generation, ErrorCode Error) : GroupEvent(Group, LogLevel.Warning)

@@ -1,4 +1,5 @@
 using Barnabas.Coordination.Runtime;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Coordination.Groups.Classic;
@@ -105,7 +106,7 @@ internal sealed class ClassicRebalancing(IGroupConfiguration configuration, Grou
             ClassicSessions.End(group, memberId, decision);
         }
 
-        Prepare(group, $"{missed.Count} members did not fetch their assignment", decision);
+        Prepare(group, $"{Wording.Count(missed.Count, "member")} did not fetch their assignment", decision);
     }
 
     public void OnSessionTimer(ClassicGroup group, string memberId, Decision decision)

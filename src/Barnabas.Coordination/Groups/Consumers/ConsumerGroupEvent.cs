@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
 
@@ -39,7 +40,7 @@ internal static class ConsumerGroupEvent
 
     public sealed record Assigned(string Group, int Epoch, string Assignor, int Members) : GroupEvent(Group, LogLevel.Information)
     {
-        public override string Text => $"target assignment of epoch {Epoch} made by {Assignor} for {Members} members";
+        public override string Text => $"target assignment of epoch {Epoch} made by {Assignor} for {Wording.Count(Members, "member")}";
     }
 
     public sealed record RemovalNotRecorded(string Group, string Member, ErrorCode Error) : GroupEvent(Group, LogLevel.Warning)
