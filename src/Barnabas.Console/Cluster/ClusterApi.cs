@@ -2,7 +2,6 @@ using Barnabas.Client.Administration;
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
 using Barnabas.Operations.Topics;
-using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Surveys;
@@ -28,7 +27,7 @@ internal static class ClusterApi
         {
             ["clusterId"] = status.ClusterId,
             ["time"] = status.TimeMs,
-            ["problems"] = status.Problems.Select(Describe),
+            ["problems"] = status.Problems.Select(problem => Describe(problem, call.Session.Options.BootstrapServers)),
             ["unchecked"] = status.Unchecked.ToArray(),
             ["gaps"] = survey.Gaps.Concat(status.Facts.LacksController ? ["Reassignments are unknown until there is a controller."] : []),
             ["partitions"] = status.Topics.Values.Sum(),
@@ -55,7 +54,7 @@ internal static class ClusterApi
                 static report => new Fields { ["node"] = report.NodeId, ["bytesIn"] = report.BytesIn, ["bytesOut"] = report.BytesOut }),
             ["backup"] = status.HasBackup || !status.HasAllReports ? new Fields { ["ageMs"] = status.BackupAgeMs } : null,
             ["mirror"] = status.HasMirrors ? new Fields { ["ageMs"] = status.MirrorAgeMs } : null,
-            ["lagging"] = groups.Where(static group => group is { Lag: > 0, Name: not MirrorProgress.Group })
+            ["lagging"] = groups.Where(static group => group is { Lag: > 0, IsBookmark: false })
                 .OrderByDescending(static group => group is { IsStuck: true, State: not "Empty" })
                 .ThenByDescending(static group => group.Lag)
                 .Take(MaxLaggingGroups),
@@ -74,7 +73,7 @@ internal static class ClusterApi
         };
     }
 
-    private static Fields Describe(Problem problem) => new()
+    private static Fields Describe(Problem problem, string servers) => new()
     {
         ["code"] = problem.Code,
         ["text"] = problem.Text,
@@ -82,7 +81,7 @@ internal static class ClusterApi
         ["affected"] = problem.Affected,
         ["since"] = problem.SinceMs,
         ["details"] = problem.Details.ToArray(),
-        ["fix"] = problem.Fix,
+        ["fix"] = problem.Fix.Replace("--bootstrap-server HOST:PORT", $"--bootstrap-server {servers}", StringComparison.Ordinal),
     };
 
     private static BrokerRow[] BrokersOf(Survey survey, ClusterStatus status)

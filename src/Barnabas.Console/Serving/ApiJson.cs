@@ -10,6 +10,7 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Offsets;
+using Barnabas.Operations.Plans;
 using Barnabas.Operations.Settings;
 using Barnabas.Operations.Usage;
 using Barnabas.Schemas.Languages;
@@ -44,6 +45,7 @@ namespace Barnabas.WebConsole.Serving;
 [JsonSerializable(typeof(BrokerRow))]
 [JsonSerializable(typeof(ClusterUsage))]
 [JsonSerializable(typeof(ConfigSource))]
+[JsonSerializable(typeof(DeadLetterChoice))]
 [JsonSerializable(typeof(GroupFacts))]
 [JsonSerializable(typeof(GroupState))]
 [JsonSerializable(typeof(GroupType))]
@@ -52,6 +54,7 @@ namespace Barnabas.WebConsole.Serving;
 [JsonSerializable(typeof(OffsetReset.Step[]))]
 [JsonSerializable(typeof(PartitionFacts))]
 [JsonSerializable(typeof(PartitionTiers))]
+[JsonSerializable(typeof(Plan))]
 [JsonSerializable(typeof(ProduceApi.NewRecord))]
 [JsonSerializable(typeof(ProviderSignIn.Beginning))]
 [JsonSerializable(typeof(RecordPage))]

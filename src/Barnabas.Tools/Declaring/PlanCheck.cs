@@ -262,12 +262,13 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
         string[] names = [.. _plan.GrownTopics.Select(static topic => topic.Name), .. _plan.DeletedTopics];
         foreach (var (name, topic) in (await admin.DescribeTopicsAsync(names, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess())
         {
-            string contents = await KnownTopic.ContentsAsync(run, admin, topic).ConfigureAwait(false);
+            long? count = await KnownTopic.CountAsync(run, admin, topic).ConfigureAwait(false);
+            string contents = count is { } known ? Wording.Count(known, "record") : "an unknown number of records";
             if (_plan.DeletedTopics.Contains(name))
             {
-                Losses.Add((Subject.Topic(name), $"is deleted with its {contents}"));
+                Losses.Add((Subject.Topic(name), $"is deleted with {contents}"));
             }
-            else if (contents != Wording.Count(0, "record"))
+            else if (count != 0)
             {
                 Losses.Add((Subject.Topic(name), $"sends keys to other partitions than their older records, for good; it has {contents}"));
             }

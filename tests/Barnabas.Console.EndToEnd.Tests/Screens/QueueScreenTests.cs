@@ -44,7 +44,7 @@ public sealed class QueueScreenTests(ShopInBrowser shop)
         await tab.SeeAsync("Members 0");
         await tab.PressAsync("Reset offsets");
         await tab.ChooseAsync("Move to", "The end");
-        await tab.SeeAsync("Skips 150");
+        await tab.SeeAsync("0 150 Skips 51");
         await tab.ConfirmAsync("Reset");
         await tab.SeeAsync("Lag 0");
         await tab.SeeAsync("dlq.mail 1 record");
@@ -57,6 +57,11 @@ public sealed class QueueScreenTests(ShopInBrowser shop)
 
         await tab.FollowAsync("dlq.mail");
         await tab.SeeAsync("rejected");
+        await tab.SeeAsync("No copy");
+        await tab.PressAsync("Open offset 0 of partition 0");
+        await tab.MissAsync("Send again");
+        await tab.FollowAsync("Open the original");
+        await tab.SeeAsync("Partition 0, offset 1");
         tab.AssertUndisturbed();
     }
 }
