@@ -1,5 +1,4 @@
 using Barnabas.Storage.Configuration;
-using Barnabas.Storage.Records;
 using Barnabas.Storage.Segments;
 using Barnabas.Storage.Tests.Support;
 

@@ -9,7 +9,6 @@ using Barnabas.Schemas.Remote;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Schemas;
-using static Barnabas.Cli.Restoring.Backups.RestoreWords;
 using static Barnabas.Protocol.Diagnostics.Wording;
 using RegistryException = Barnabas.Schemas.Remote.RegistryException;
 
