@@ -6,13 +6,15 @@ namespace Barnabas.Operations.Declaring;
 /// <summary>One thing that can be declared. <see cref="Claims"/> stores hashes of these texts, so never reword them. Immutable.</summary>
 internal readonly record struct Subject(string Kind, string Name)
 {
-    public const string TopicKind = "topic", AclKind = "ACL";
+    public const string TopicKind = "topic", AclKind = "ACL", TeamKind = "team";
 
     public static Subject Topic(string name) => new(TopicKind, name);
 
     public static Subject Rule(string key) => new("rule", key[TopicRule.KeyPrefix.Length..]);
 
     public static Subject Quota(string entity) => new("quota of", entity);
+
+    public static Subject Team(string name) => new(TeamKind, name);
 
     public static Subject User(string name) => new("user", name);
 

@@ -72,9 +72,14 @@ internal sealed class ApplyTool : Tool
             .. from loss in run.Has(AllowLoss) ? [] : check.Losses
                select files.About(loss.Topic, $"It {loss.Cost}. If that is meant, add {AllowLoss.Name}."),
             .. from file in run.Has(AllowShrinking) ? [] : planned.Shrunken()
-               select $"{file.Path} takes back {file.Dropped} of the {file.Owned} rights, users, quotas and rules of the owner {file.Owner}. Is the "
+               select $"{file.Path} takes back {file.Dropped} of the {file.Owned} teams, rights, users, quotas and rules of the owner {file.Owner}. Is the "
                    + $"file cut off? If another file has that name too, add a line 'owner: NAME'. If the removal is meant, add {AllowShrinking.Name}.",
         ];
+        if (!run.Has(AllowShrinking) && planned.CountForeignAcls() is > FilePlan.Few and var foreign)
+        {
+            obstacles.Add($"The plan removes {foreign} ACLs that were added by hand within the teams' prefixes. Declare them, or add {AllowShrinking.Name}.");
+        }
+
         if (run.Has(DryRun))
         {
             run.Context.Error.WriteLines(obstacles);

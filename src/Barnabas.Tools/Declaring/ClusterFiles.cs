@@ -145,6 +145,7 @@ internal sealed partial class ClusterFiles
                 TextsOf(team.Only("users", "reads", "quota").Require("users")),
                 team["reads"] is { } reads ? TextsOf(reads) : null,
                 team["quota"] is { } quota ? LimitsOf(quota) : null);
+            team.Locate(() => Note(team, claims, Subject.Team(team.Name), ""));
             Add(team, declarer => declarer.AddTeam(team.Name, declared));
         }
 

@@ -13,6 +13,9 @@ internal sealed class FilePlan
 {
     public const string Add = "add", Change = "change", Remove = "remove";
 
+    /// <summary>So many removals are an ordinary edit.</summary>
+    public const int Few = 5;
+
     private readonly ClusterFiles _files;
     private readonly Claims _claims;
     private readonly Dictionary<ulong, string> _others = [];
@@ -60,17 +63,47 @@ internal sealed class FilePlan
                select $"{one.Subject} stays, because the owner {_others[claim]} declares it too.";
     }
 
-    /// <summary>The files that give up so much that they may be cut off, or be mistaken for another file with their name.</summary>
+    /// <summary>The teams of the files that another owner has declared, each with that owner.</summary>
+    public IEnumerable<(Subject Team, string Owner)> TakenTeams() =>
+        from team in _files.Prefixes.Select(TeamOf)
+        where _others.ContainsKey(Claims.On(team))
+        select (team, _others[Claims.On(team)]);
+
+    /// <summary>
+    /// The files that give up so much that they may be cut off, or be mistaken for another file with their name. Each kind of
+    /// subject counts by itself too, because a file that is cut off loses whole sections.
+    /// </summary>
     public IEnumerable<(string Path, string Owner, int Dropped, int Owned)> Shrunken()
     {
-        const int Few = 5;
         HashSet<ulong> declared = [.. _files.Owners.Values.SelectMany(static file => file.Claims)];
-        HashSet<ulong> present = [.. Revocable().Select(static one => Claims.On(one.Subject, one.Key)).Where(claim => !_others.ContainsKey(claim))];
-        return from file in _files.Owners
-               let owned = RecordOf(file.Key).Count(present.Contains)
-               let dropped = RecordOf(file.Key).Count(claim => present.Contains(claim) && !declared.Contains(claim))
-               where dropped > 0 && (dropped == owned || dropped > Math.Max(Few, owned / 2))
-               select (file.Value.Path, file.Key, dropped, owned);
+        var teams = (State.Acls ?? []).Select(static acl => acl.ResourceName).Where(static name => name.EndsWith('.')).Distinct().Select(TeamOf);
+        var present = Revocable().Concat(teams.Select(static team => (Subject: team, Key: "")))
+            .Select(static one => (one.Subject, Claim: Claims.On(one.Subject, one.Key)))
+            .Where(one => !_others.ContainsKey(one.Claim))
+            .ToList();
+        foreach (var (owner, file) in _files.Owners)
+        {
+            HashSet<ulong> record = RecordOf(owner);
+            var owned = present.Where(one => record.Contains(one.Claim))
+                .GroupBy(static one => one.Subject, (subject, claims) => (subject.Kind, IsDropped: !claims.Any(one => declared.Contains(one.Claim))))
+                .ToList();
+            int dropped = owned.Count(static one => one.IsDropped);
+            var kinds = owned.GroupBy(static one => one.Kind, static one => one.IsDropped);
+            if (IsTooMuch(dropped, owned.Count, least: 1)
+                || kinds.Any(static kind => IsTooMuch(kind.Count(static isDropped => isDropped), kind.Count(), kind.Key == Subject.TeamKind ? 1 : 2)))
+            {
+                yield return (file.Path, owner, dropped, owned.Count);
+            }
+        }
+
+        static bool IsTooMuch(int dropped, int owned, int least) => dropped >= least && (dropped == owned || dropped > Math.Max(Few, owned / 2));
+    }
+
+    /// <summary>The number of ACLs that the plan removes from the teams' prefixes, although no file has declared them.</summary>
+    public int CountForeignAcls()
+    {
+        HashSet<ulong> own = [.. _files.Owners.Keys.SelectMany(RecordOf)];
+        return Plan.WithdrawnAcls.Count(acl => !own.Contains(Claims.On(Subject.Acl(acl))));
     }
 
     /// <summary>In the order in which they are made.</summary>
@@ -98,6 +131,8 @@ internal sealed class FilePlan
         .. Plan.WithdrawnCredentials.Select(static one => new PlannedChange(Remove, Subject.User(one.Name), DeclaredUser.NameOf(one.Mechanism))),
         .. Plan.WithdrawnAcls.Select(static acl => new PlannedChange(Remove, Subject.Acl(acl))),
     ];
+
+    private static Subject TeamOf(string prefix) => Subject.Team(prefix[..^1]);
 
     private static PlannedChange Setting(Subject subject, KeyValuePair<string, string?> change, string? before, string label) => (before, change.Value) switch
     {

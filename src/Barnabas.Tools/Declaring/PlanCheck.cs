@@ -38,6 +38,12 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
             Refuse(change.Subject, $"The owner {planned.RivalOf(change)} declares it otherwise. Keep it in one file, and apply both files together.");
         }
 
+        foreach (var (team, owner) in planned.TakenTeams())
+        {
+            Refuse(team, $"The owner {owner} declares that team. If you have renamed the file, add the line 'owner: {owner}'. "
+                + "To move the team, apply both files together.");
+        }
+
         CheckShapes();
         await CheckAccessAsync().ConfigureAwait(false);
         if (caller is not null)
@@ -135,7 +141,7 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
         // With allow.everyone.if.no.acl.found, the first ACL of the cluster ends everybody else's rights.
         bool closes = isSuperUser == false && !_state.Acls.Any(IsOfCluster) && _plan.NewAcls.Any(IsOfCluster);
         AclOperation[] operations = [AclOperation.Describe, AclOperation.DescribeConfigs, AclOperation.Alter, AclOperation.AlterConfigs];
-        var lost = from name in files.Declaration.Topics.Keys.Prepend(null)
+        var lost = from name in files.Declaration.Topics.Keys.Append("*").Prepend(null)
                    from operation in operations
                    let right = (Type: name is null ? AclResourceType.Cluster : AclResourceType.Topic, Name: name ?? DeclaredAcl.ClusterName, Operation: operation)
                    where ((closes && name is null) || Allows(before, right)) && !Allows(after, right)

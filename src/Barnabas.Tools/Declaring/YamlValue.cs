@@ -143,7 +143,7 @@ internal sealed class YamlValue(string place, string name, object? content)
         }
 
         // Without a space after the colon, the key would include its value, which may be a secret.
-        throw unknown.Error(unknown.Name.Split(':', '=') is [var key, _, ..]
+        throw unknown.Error(unknown.Name.Split(':', '=', ' ') is [var key, _, ..]
             ? $"Write a colon and a space after {key}."
             : $"There is no key '{unknown.Name}': {Suggestion.For(unknown.Name, keys, $"the keys here are {string.Join(", ", keys)}")}");
     }

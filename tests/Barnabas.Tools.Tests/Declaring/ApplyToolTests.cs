@@ -123,6 +123,35 @@ public sealed class ApplyToolTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_file_that_is_cut_off_renamed_or_mistaken_for_another_changes_nothing()
+    {
+        const string Teams = "teams: { a: { users: [a] }, b: { users: [b] } }";
+        const string Shared = "acls: [{ user: watch, topic: '*', operations: [Describe, DescribeConfigs] }]";
+        (await ApplyAsync($"{Teams}\n{Shared}\nusers: {{ a: {Password}, b: {Password} }}")).Succeeded();
+        (await ApplyAsync($"teams: {{ c: {{ users: [c] }} }}\n{Shared.Replace("watch", "other")}", owner: "team")).Succeeded();
+        MetadataImage before = Image;
+
+        Assert.Contains("cut off", (await ApplyAsync($"{Teams}\n{Shared}")).Failed().Error);
+        Assert.Contains("another file", (await ApplyAsync($"teams: {{ d: {{ users: [d] }} }}\n{Shared.Replace("watch", "other")}", owner: "team")).Failed().Error);
+        Assert.Contains("owner: team", (await ApplyAsync("teams: { c: { users: [thief] } }", owner: "renamed")).Failed().Error);
+        Assert.Same(before.Scram, Image.Scram);
+        Assert.Same(before.Acls, Image.Acls);
+
+        (await ApplyAsync($"owner: team\nteams: {{ c: {{ users: [c] }} }}\n{Shared.Replace("watch", "other")}", "--dry-run", "renamed")).Succeeded();
+    }
+
+    [Fact]
+    public async Task A_new_team_removes_many_ACLs_that_were_added_by_hand_only_with_the_flag()
+    {
+        await As(TestUser.Admin).RunAsync("acls --add --allow-principal User:old --operation Read --operation Write --topic pay.a --topic pay.b --topic pay.c");
+        await _kafka.UntilAsync(async _ => (await AclsOfAsync("old")).Length == 6, "the ACLs exist");
+
+        Assert.Contains("added by hand", (await ApplyAsync("teams: { pay: { users: [pay] } }")).Failed().Error);
+        (await ApplyAsync("teams: { pay: { users: [pay] } }", "--yes --allow-mass-removal")).Succeeded();
+        Assert.Empty(await AclsOfAsync("old"));
+    }
+
+    [Fact]
     public async Task The_caller_cannot_lock_itself_out()
     {
         const string Others = "teams: { shop: { users: [shop] } }";
