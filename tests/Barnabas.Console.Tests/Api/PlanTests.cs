@@ -15,14 +15,14 @@ public sealed class PlanTests(Shop shop)
     [Fact]
     public async Task A_plan_for_one_topic_does_not_delete_its_successor()
     {
-        await Site.Cluster.CreateTopicAsync("reborn");
-        var plan = await Site.CallAsync("DELETE topic/plan?topic=reborn");
-        await Site.CallAsync($"DELETE topic?topic=reborn&{Shown(plan)}");
-        await Site.Cluster.CreateTopicAsync("reborn");
+        await Site.Cluster.CreateTopicAsync("planned-twice");
+        var plan = await Site.CallAsync("DELETE topic/plan?topic=planned-twice");
+        await Site.CallAsync($"DELETE topic?topic=planned-twice&{Shown(plan)}");
+        await Site.Cluster.CreateTopicAsync("planned-twice");
 
-        var refusal = await Site.CallAsync($"DELETE topic?topic=reborn&{Shown(plan)}", null, HttpStatusCode.Conflict);
+        var refusal = await Site.CallAsync($"DELETE topic?topic=planned-twice&{Shown(plan)}", null, HttpStatusCode.Conflict);
 
-        await Site.CallAsync($"DELETE topic?topic=reborn&{Shown(refusal["plan"]!)}");
+        await Site.CallAsync($"DELETE topic?topic=planned-twice&{Shown(refusal["plan"]!)}");
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class ReadMemoryTests(Shop shop)
         using (var others = budget.Open("others", MemoryUse.Responses))
         {
             others.ForceGrow(budget.LimitOf(BudgetPool.Work) - (24 << 20));
-            call = shop.Site.CallAsync($"POST {route}?topic={topic}", new { preview = true });
+            call = shop.Site.CallAsync($"POST {route}?topic={topic}", route == "redrive/preview" ? new { } : (object)new { preview = true });
             await cluster.UntilAsync(_ => Task.FromResult(budget.Waits > waits), "the call waits", TimeSpan.FromMinutes(1));
             Assert.False(call.IsCompleted);
         }
