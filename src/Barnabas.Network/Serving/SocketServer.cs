@@ -257,9 +257,9 @@ internal sealed class SocketServer : IAsyncDisposable
 
     /// <summary>
     /// Starts no further request of the matching connections, and closes each when its requests in progress are complete, or
-    /// after <paramref name="patience"/>. Returns those connections.
+    /// after <paramref name="timeout"/>. Returns those connections.
     /// </summary>
-    internal Task<ConnectionContext[]> CloseWhenAnsweredAsync(Func<ConnectionContext, bool> isMeant, TimeSpan patience)
+    internal Task<ConnectionContext[]> CloseWhenAnsweredAsync(Func<ConnectionContext, bool> isMeant, TimeSpan timeout)
     {
         List<Task<ConnectionContext>> closing = [];
         foreach ((_, ServerConnection connection) in _connections)
@@ -274,7 +274,7 @@ internal sealed class SocketServer : IAsyncDisposable
 
         async Task<ConnectionContext> CloseAsync(ServerConnection connection)
         {
-            await connection.StopAsync().WaitAsync(patience, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await connection.StopAsync().WaitAsync(timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             connection.Close(CloseCause.Stopped, "its requests took too long to finish", null);
             return connection.Context;
         }

@@ -15,7 +15,7 @@ internal sealed partial class RevokedSessions(NodeContext node, params Listeners
     : BackgroundPart(node.NewTasks(node.Logging.CreateLogger<BrokerSasl>())), IMetadataPublisher
 {
     /// <summary>How long requests in progress may take. Their responses spare a producer the retry of a stored record.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ILogger _logger = node.Logging.CreateLogger<BrokerSasl>();
     private MetadataImage _seen = MetadataImage.Empty;
@@ -52,7 +52,7 @@ internal sealed partial class RevokedSessions(NodeContext node, params Listeners
     /// <summary>Has visited all connections before it first waits.</summary>
     private async Task SweepAsync(SocketServer server)
     {
-        var closing = server.CloseWhenAnsweredAsync(static connection => connection.Login is SaslSession { IsRevoked: true }, Patience);
+        var closing = server.CloseWhenAnsweredAsync(static connection => connection.Login is SaslSession { IsRevoked: true }, DrainTimeout);
         ConnectionContext[] closed = await Tasks.UntilStopping(closing).ConfigureAwait(false);
         foreach (var (principal, count) in closed.CountBy(static connection => connection.Principal.ToString()))
         {
