@@ -175,14 +175,23 @@ public sealed class KafkaConsumerTests : IAsyncLifetime
         }
 
         await PollBothUntilAsync(stays, leaves, seen, () => seen.Count >= 100, first.Token);
-        await leaves.DisposeAsync();
-        while (seen.Count < 200 || stays.Assignment.Count < 4)
+
+        // A disposal would leave the records of the last poll uncommitted.
+        await leaves.CloseAsync(Bound);
+
+        // One more record in each partition, because any repeated record arrives before it.
+        for (int partition = 0; partition < 4; partition++)
+        {
+            await ProduceAsync(topic, 1, partition);
+        }
+
+        while (seen.Count(record => record.Offset == 50) < 4)
         {
             await PollAsync(stays, seen, first.Token);
         }
 
-        Assert.Equal(200, seen.Count);
-        Assert.Equal(200, seen.Distinct().Count());
+        Assert.Equal(204, seen.Count);
+        Assert.Equal(204, seen.Distinct().Count());
     }
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
