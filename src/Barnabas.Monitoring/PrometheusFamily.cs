@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Barnabas.Protocol.Diagnostics;
 using Prometheus;
 
@@ -11,6 +12,11 @@ internal sealed class PrometheusFamily(Instrument instrument, CollectorRegistry 
 
     private Collector? _collector;
 
+    /// <remarks>
+    /// Never inlined: in a caller without tags, part of this code is unreachable, and the JIT compiler of .NET 11.0.0 can then
+    /// crash the process. See docs/decisions/0003-runtime-settings.md.
+    /// </remarks>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         // On the stack, because every request to the broker runs this several times.
