@@ -482,6 +482,7 @@ internal sealed class ServerConnection
     /// <summary>Ends a burst of requests: wakes whoever waits for their effects, and sends the responses that were held back.</summary>
     private void Release()
     {
+        using var handOvers = HandOvers.Postpone();
         _framesSinceWakeUp = 0;
         _wakeUps.Release();
         Responses.Release();

@@ -42,6 +42,7 @@ internal sealed class DiskThreads(Threads threads, string name, Func<int> limit)
             return;
         }
 
+        using var handOvers = HandOvers.Postpone();
         done.SetResult(result);
     });
 }

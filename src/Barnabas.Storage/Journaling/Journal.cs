@@ -2,6 +2,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
+using Barnabas.Threading;
 
 namespace Barnabas.Storage.Journaling;
 
@@ -139,6 +140,7 @@ internal sealed class Journal(string directory, LogSyncer syncer, SyncThreads th
             flush.Log.FlushAlone(flush.Done);
         }
 
+        using var handOvers = HandOvers.Postpone();
         foreach (Flush flush in flushes.Where(static flush => flush.IsDurable))
         {
             flush.Done.SetResult(ErrorCode.None);

@@ -1,4 +1,5 @@
 using Barnabas.Broker.Partitions;
+using Barnabas.Storage.Disk;
 using Barnabas.Threading;
 using Microsoft.Extensions.Time.Testing;
 
@@ -44,6 +45,34 @@ public sealed class FanOutTests
         Assert.Equal(consumers, Ended(waits));
     }
 
+    [Fact]
+    public void A_crowd_is_handed_over_after_the_acknowledgement_that_follows_a_flush()
+    {
+        var watchers = new PartitionWatchers(_threads);
+        var flush = new TaskCompletionSource<bool>();
+        (int Consumers, int HandOvers)? atAcknowledgement = null;
+        FetchWait[] waits = Wait(watchers, 100);
+        _ = flush.Task.ContinueWith(
+            _ =>
+            {
+                // A connection that releases its responses opens a scope of its own.
+                using (HandOvers.Postpone())
+                {
+                    watchers.OnReadable(1);
+                }
+
+                atAcknowledgement = (Ended(waits), _threads.Posted.Count);
+            },
+            TestContext.Current.CancellationToken,
+            TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
+
+        new DiskThreads(_threads, "flush", static () => 1).Complete(flush, static () => true);
+
+        Assert.Equal((InARow, 0), atAcknowledgement);
+        Assert.Single(_threads.Posted);
+    }
+
     private static int Ended(FetchWait[] waits) => waits.Count(static wait => wait.Ended.IsCompleted);
 
     private static FetchWait[] Wait(PartitionWatchers watchers, int consumers) => [.. Enumerable.Range(0, consumers).Select(_ =>
@@ -63,7 +92,7 @@ public sealed class FanOutTests
 
         public override void Post(Action work) => Posted.Enqueue(work);
 
-        public override Action<Action> Pool(string name, Func<int> limit) => throw new NotSupportedException();
+        public override Action<Action> Pool(string name, Func<int> limit) => static work => work();
 
         public override Task Run(string name, IEnumerable<Task> loop) => throw new NotSupportedException();
 

@@ -110,7 +110,7 @@ internal sealed class PartitionWatchers(Threads threads)
 
         if (here < waits.Count)
         {
-            WakeUps.Run(_ => Offload(waits, here, waits.Count), this);
+            WakeUps.Run(_ => HandOvers.Run(() => Offload(waits, here, waits.Count)), this);
         }
     }
 
