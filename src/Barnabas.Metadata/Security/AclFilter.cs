@@ -19,10 +19,14 @@ internal sealed record AclFilter(sbyte Type, string? Name, sbyte PatternType, st
         : new(ErrorCode.InvalidRequest, "The filter has an unknown resource type, pattern type, operation or permission.");
 
     /// <summary>Returns the ACLs that match, in an order that is the same on every node.</summary>
-    public IEnumerable<AccessControlEntryRecord> Find(AclsImage acls) => (Name is null ? acls.Entries.Values : acls.Index.ApplyingTo(Name))
+    public IEnumerable<AccessControlEntryRecord> Find(AclsImage acls) => CandidatesIn(acls)
         .Where(Matches)
         .OrderBy(static acl => acl.ResourceName, StringComparer.Ordinal)
         .ThenBy(static acl => acl.Id);
+
+    /// <summary>Returns the ACLs that have to be compared with this filter.</summary>
+    internal IEnumerable<AccessControlEntryRecord> CandidatesIn(AclsImage acls) =>
+        Name is not null ? acls.Index.ApplyingTo(Name) : Principal is not null ? acls.Index.Naming(Principal) : acls.Entries.Values;
 
     private bool Matches(AccessControlEntryRecord acl) =>
         (Type == Acl.Any || Type == acl.ResourceType)
