@@ -14,6 +14,7 @@ internal sealed class ChangeHistory(int nodeId, TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly List<RecentChanges.RecentChange> _changes = [];
+    private readonly Dictionary<string, (int Changes, int Characters)> _byResource = new(StringComparer.Ordinal);
     private int _characters;
 
     /// <summary>The first right names the changed resource. A flood of changes to one resource evicts only its own.</summary>
@@ -23,20 +24,16 @@ internal sealed class ChangeHistory(int nodeId, TimeProvider time)
         lock (_gate)
         {
             _changes.Add(new RecentChanges.RecentChange { TimeMs = nowMs, NodeId = nodeId, Text = text, Rights = rights });
-            _characters += SizeOf(_changes[^1]);
+            Count(_changes[^1], 1);
             while (_changes.Count > MaxChanges || _characters > MaxCharacters)
             {
-                var own = _changes.FindAll(IsOfResource);
-                bool isFlood = own.Count > EventRings.EventsPerSubject || own.Sum(SizeOf) > MaxCharacters / 10;
-                RecentChanges.RecentChange evicted = isFlood ? own[0] : _changes[0];
-                _changes.Remove(evicted);
-                _characters -= SizeOf(evicted);
+                var own = _byResource.GetValueOrDefault(rights[0].Name);
+                bool isFlood = own.Changes > EventRings.EventsPerSubject || own.Characters > MaxCharacters / 10;
+                int evicted = isFlood ? _changes.FindIndex(change => change.Rights[0].Name == rights[0].Name) : 0;
+                Count(_changes[evicted], -1);
+                _changes.RemoveAt(evicted);
             }
         }
-
-        static int SizeOf(RecentChanges.RecentChange change) => change.Text.Length + change.Rights.Sum(static right => right.Name.Length);
-
-        bool IsOfResource(RecentChanges.RecentChange change) => change.Rights[0].Name == rights[0].Name;
     }
 
     /// <summary>Returns the changes that a query concerns, oldest first.</summary>
@@ -52,6 +49,19 @@ internal sealed class ChangeHistory(int nodeId, TimeProvider time)
         {
             return _changes.FindAll(change => query.Kind == HistoryKind.Changes
                 || change.Rights.Exists(right => (ResourceType)right.ResourceType == type && right.Name == query.Name));
+        }
+    }
+
+    /// <summary>Adds a change to the totals, or with a sign of -1 takes it out of them.</summary>
+    private void Count(RecentChanges.RecentChange change, int sign)
+    {
+        string resource = change.Rights[0].Name;
+        int characters = sign * (change.Text.Length + change.Rights.Sum(static right => right.Name.Length));
+        _characters += characters;
+        _byResource.Remove(resource, out var own);
+        if (own.Changes + sign > 0)
+        {
+            _byResource[resource] = (own.Changes + sign, own.Characters + characters);
         }
     }
 }
