@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 
 namespace Barnabas.Coordination.Assignors;
 
@@ -28,18 +29,21 @@ internal sealed class Assignment : IEquatable<Assignment>
     /// <summary>Creates an assignment from partitions in any order, as found in records and requests.</summary>
     public static Assignment Of(IEnumerable<(Guid TopicId, IEnumerable<int> Partitions)> topics)
     {
-        SortedDictionary<Guid, SortedSet<int>> sorted = [];
-        foreach ((Guid topicId, IEnumerable<int> partitions) in topics)
+        (Guid TopicId, IEnumerable<int> Partitions)[] given = [.. topics];
+        Array.Sort(given, static (left, right) => left.TopicId.CompareTo(right.TopicId));
+        var sorted = ImmutableArray.CreateBuilder<TopicPartitions>(given.Length);
+        List<int> partitions = [];
+        for (int i = 0; i < given.Length; i++)
         {
-            if (!sorted.TryGetValue(topicId, out SortedSet<int>? known))
+            partitions.AddRange(given[i].Partitions);
+            if (partitions.Count > 0 && (i + 1 == given.Length || given[i + 1].TopicId != given[i].TopicId))
             {
-                sorted.Add(topicId, known = []);
+                sorted.Add(new TopicPartitions(given[i].TopicId, [.. SortedOnce(CollectionsMarshal.AsSpan(partitions))]));
+                partitions.Clear();
             }
-
-            known.UnionWith(partitions);
         }
 
-        return Ordered([.. from topic in sorted where topic.Value.Count > 0 select new TopicPartitions(topic.Key, [.. topic.Value])]);
+        return Ordered(sorted.DrainToImmutable());
     }
 
     /// <summary>The partitions of a topic; empty if none is assigned.</summary>
@@ -111,4 +115,20 @@ internal sealed class Assignment : IEquatable<Assignment>
 
     /// <summary>Creates an assignment from topics that are already sorted.</summary>
     internal static Assignment Ordered(ImmutableArray<TopicPartitions> topics) => topics.IsEmpty ? Empty : new(topics);
+
+    /// <summary>Sorts at least one partition in place, and returns them without repetitions.</summary>
+    private static Span<int> SortedOnce(Span<int> partitions)
+    {
+        partitions.Sort();
+        int count = 1;
+        foreach (int partition in partitions)
+        {
+            if (partition != partitions[count - 1])
+            {
+                partitions[count++] = partition;
+            }
+        }
+
+        return partitions[..count];
+    }
 }

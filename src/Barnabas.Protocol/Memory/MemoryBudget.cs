@@ -72,6 +72,9 @@ internal sealed class MemoryBudget(long limit, Threads threads, TimeProvider tim
 
     public long UsedOf(BudgetPool pool) => _shares.UsedOf(pool);
 
+    /// <summary>Whether more than half of a pool is in use.</summary>
+    public bool IsCrowded(BudgetPool pool) => UsedOf(pool) > LimitOf(pool) / 2;
+
     /// <inheritdoc cref="MemoryShares.MaxShare"/>
     public long MaxShare(MemoryUse use) => _shares.MaxShare(use);
 

@@ -23,6 +23,7 @@ internal sealed partial class CoordinatorMemory<TShard>(
     where TShard : class, ICoordinatorShard
 {
     private readonly TimeSpan _interval = TimeSpan.FromSeconds(2);
+    private readonly TimeSpan _leisurePerKey = TimeSpan.FromMicroseconds(500);
     private readonly TimeSpan _timeout = TimeSpan.FromSeconds(20);
     private readonly OnceAMinute _warnings = new(tasks.Time);
 
@@ -34,6 +35,7 @@ internal sealed partial class CoordinatorMemory<TShard>(
     private long _measuredAt = tasks.Time.GetTimestamp();
     private TimeSpan _took;
     private bool _isMeasuring;
+    private bool _hasRefused;
 
     /// <summary>Call it on the key's shard. If there is no room, it answers with an error that clients retry, and returns false.</summary>
     public bool Admit<TResponse>(string owner, string key, long growth, PendingReply<TResponse> reply)
@@ -75,6 +77,7 @@ internal sealed partial class CoordinatorMemory<TShard>(
             owner = lease.Owner;
             if (!lease.TryGrow(growth))
             {
+                _hasRefused = true;
                 return false;
             }
 
@@ -93,13 +96,15 @@ internal sealed partial class CoordinatorMemory<TShard>(
     {
         lock (_gate)
         {
-            // Measuring a million keys takes a while, and the shards have other work.
-            if (_isMeasuring || tasks.Time.GetElapsedTime(_measuredAt) < _interval + (4 * _took))
+            // Measuring a million keys takes a while, and exact figures decide nothing while the budget has much room.
+            TimeSpan leisure = _hasRefused || budget.IsCrowded(BudgetPool.State) ? TimeSpan.Zero : _entries.Count * _leisurePerKey;
+            if (_isMeasuring || tasks.Time.GetElapsedTime(_measuredAt) < _interval + (4 * _took) + leisure)
             {
                 return false;
             }
 
             _isMeasuring = true;
+            _hasRefused = false;
             _round++;
             return true;
         }

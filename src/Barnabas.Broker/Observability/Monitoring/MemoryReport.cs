@@ -54,7 +54,7 @@ internal sealed class MemoryReport : BackgroundPart
     /// <summary>Otherwise, state that has been deleted would keep other kinds from growing until the next scrape.</summary>
     private void RefreshIfCrowded()
     {
-        if (_memory.UsedOf(BudgetPool.State) > _memory.LimitOf(BudgetPool.State) / 2)
+        if (_memory.IsCrowded(BudgetPool.State))
         {
             Tasks.Start("measuring the memory of stored state", RefreshAsync);
         }

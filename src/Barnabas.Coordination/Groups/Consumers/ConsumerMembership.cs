@@ -96,7 +96,7 @@ internal sealed class ConsumerMembership
     public void OnLoaded(Decision decision)
     {
         _regexes.OnLoaded(decision.Topics);
-        foreach (ConsumerGroup group in _groups.All.OfType<ConsumerGroup>())
+        foreach (ConsumerGroup group in _groups.Managed.OfType<ConsumerGroup>())
         {
             foreach (ConsumerMember member in group.Members.Values)
             {
@@ -116,7 +116,7 @@ internal sealed class ConsumerMembership
         foreach (string topic in change.Changed.Concat(change.Deleted.Select(static topic => topic.Name)))
         {
             _hash.Forget(topic);
-            foreach (ConsumerGroup group in _groups.All.OfType<ConsumerGroup>().Where(group => group.IsSubscribedTo(topic)))
+            foreach (ConsumerGroup group in _groups.Managed.OfType<ConsumerGroup>().Where(group => group.IsSubscribedTo(topic)))
             {
                 group.RequestMetadataRefresh();
             }

@@ -89,7 +89,6 @@ internal sealed partial class OffsetSweep(
             if (AppendDeleted(topic, batch))
             {
                 _deletedTopics.Dequeue();
-                committed.Forget(topic);
                 done.Add(topic);
             }
         }
@@ -113,7 +112,7 @@ internal sealed partial class OffsetSweep(
 
     private bool AppendDeleted(string topic, TombstoneBatch batch)
     {
-        foreach (string group in committed.Groups)
+        foreach (string group in committed.HasTopic(topic) ? committed.Groups : [])
         {
             if (!committed.Of(group).TryGetValue(topic, out var partitions))
             {

@@ -7,8 +7,8 @@ internal sealed class OffsetTable
 
     private readonly Dictionary<string, Dictionary<string, PartitionOffsets>> _groups = new(StringComparer.Ordinal);
 
-    /// <summary>Keeps one string for each topic name, however many groups read the topic.</summary>
-    private readonly HashSet<string> _topicNames = new(StringComparer.Ordinal);
+    /// <summary>Counts the groups of each topic, which share one string for its name.</summary>
+    private readonly Dictionary<string, (string Name, int Groups)> _topics = new(StringComparer.Ordinal);
 
     public int Count { get; private set; }
 
@@ -32,6 +32,9 @@ internal sealed class OffsetTable
         return count;
     }
 
+    /// <summary>Whether any group has an offset in a topic.</summary>
+    public bool HasTopic(string topic) => _topics.ContainsKey(topic);
+
     public bool Contains(in OffsetKey key) => TryGet(key, out _);
 
     public bool TryGet(in OffsetKey key, out CommittedOffset offset)
@@ -54,7 +57,7 @@ internal sealed class OffsetTable
 
         if (!topics.TryGetValue(key.Topic, out var partitions))
         {
-            topics[Shared(key.Topic)] = partitions = new();
+            topics[CountGroup(key.Topic, 1)] = partitions = new();
         }
 
         if (partitions.Put(key.Partition, offset))
@@ -76,24 +79,26 @@ internal sealed class OffsetTable
             return;
         }
 
-        topics.Remove(key.Topic);
+        topics.Remove(CountGroup(key.Topic, -1));
         if (topics.Count == 0)
         {
             _groups.Remove(key.Group);
         }
     }
 
-    /// <summary>Drops the shared name of a deleted topic.</summary>
-    public void Forget(string topic) => _topicNames.Remove(topic);
-
-    private string Shared(string topic)
+    /// <summary>Changes the number of a topic's groups. Returns their shared name of the topic.</summary>
+    private string CountGroup(string topic, int change)
     {
-        if (_topicNames.TryGetValue(topic, out string? known))
+        (string name, int groups) = _topics.GetValueOrDefault(topic, (topic, 0));
+        if (groups + change == 0)
         {
-            return known;
+            _topics.Remove(name);
+        }
+        else
+        {
+            _topics[name] = (name, groups + change);
         }
 
-        _topicNames.Add(topic);
-        return topic;
+        return name;
     }
 }

@@ -86,11 +86,15 @@ internal static class ShareAssignor
         void Keep(int i, int limit)
         {
             Holder holder = holders[i];
-            foreach (Partition partition in topics.SelectMany(topic => holder.Previous.Of(topic).Select(index => new Partition(topic, index))))
+            for (int topic = 0; topic < topics.Length && loads[i] < limit; topic++)
             {
-                if (loads[i] < limit && seats.GetValueOrDefault(partition) > 0 && !holder.Partitions.Contains(partition))
+                foreach (int index in holder.Previous.Of(topics[topic]))
                 {
-                    Take(i, partition);
+                    var partition = new Partition(topics[topic], index);
+                    if (loads[i] < limit && seats.GetValueOrDefault(partition) > 0 && !holder.Partitions.Contains(partition))
+                    {
+                        Take(i, partition);
+                    }
                 }
             }
         }

@@ -52,7 +52,7 @@ internal sealed class ShareMembership
 
     public void OnLoaded(Decision decision)
     {
-        foreach (ShareGroup group in _groups.All.OfType<ShareGroup>())
+        foreach (ShareGroup group in _groups.Managed.OfType<ShareGroup>())
         {
             foreach (string memberId in group.Members.Keys)
             {
@@ -95,7 +95,7 @@ internal sealed class ShareMembership
             _hash.Forget(name);
         }
 
-        foreach (ShareGroup group in _groups.All.OfType<ShareGroup>())
+        foreach (ShareGroup group in _groups.Managed.OfType<ShareGroup>())
         {
             group.IsSettled &= !group.Members.Values.Any(member => member.Topics.Any(names.Contains));
             ShareStateChanges.OnCatalog(change, decision, group);

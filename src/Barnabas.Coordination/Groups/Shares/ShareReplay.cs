@@ -68,7 +68,7 @@ internal static class ShareReplay
     /// <summary>If the record of a group's epoch was skipped, the group continues from the highest epoch in its other records.</summary>
     public static void OnLoaded(GroupTable groups)
     {
-        foreach (ShareGroup group in groups.All.OfType<ShareGroup>())
+        foreach (ShareGroup group in groups.Managed.OfType<ShareGroup>())
         {
             group.Epoch = group.Members.Values.Select(static member => member.Epoch).Append(group.AssignmentEpoch).Append(group.Epoch).Max();
         }

@@ -46,7 +46,7 @@ internal sealed class StreamsMembership(GroupTable groups, IGroupConfiguration c
 
     public void OnLoaded(Decision decision)
     {
-        foreach (StreamsGroup group in groups.All.OfType<StreamsGroup>())
+        foreach (StreamsGroup group in groups.Managed.OfType<StreamsGroup>())
         {
             foreach (StreamsMember member in group.Members.Values)
             {

@@ -17,7 +17,7 @@ internal sealed class StreamsReplay(GroupTable groups)
     /// <summary>If the record of a group's epoch was skipped, the group continues from the highest epoch in its other records.</summary>
     public static void OnLoaded(GroupTable groups)
     {
-        foreach (StreamsGroup group in groups.All.OfType<StreamsGroup>())
+        foreach (StreamsGroup group in groups.Managed.OfType<StreamsGroup>())
         {
             int epoch = group.Members.Values.Select(static member => member.Epoch).Append(group.AssignmentEpoch).Max();
             group.Metadata = epoch > group.Epoch ? new() { Epoch = epoch } : group.Metadata;

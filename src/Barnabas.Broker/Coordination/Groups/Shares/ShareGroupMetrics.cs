@@ -36,7 +36,7 @@ internal sealed class ShareGroupMetrics(GroupCoordinator groups, ShareLag lag, F
     }
 
     private static IEnumerable<ShareLag.Queue> QueuesOf(GroupShard shard, ITopicCatalog topics) =>
-        from shares in shard.Groups.All.OfType<ShareGroup>()
+        from shares in shard.Groups.Managed.OfType<ShareGroup>()
         from partitions in shares.State.Initialized.Topics
         let topic = topics.Find(partitions.TopicId)
         where topic is not null
