@@ -121,8 +121,10 @@ internal sealed class BatchFilter(
         int kept = 0;
         hasTombstone = false;
         _kept.Clear();
+        var lookahead = new KeyLookahead(keys, records.GetEnumerator());
         foreach (Record record in records)
         {
+            lookahead.Step();
             bool keep = isControl || record.Offset >= keys.End || (IsLast(record) && (record.HasValue || !isPastHorizon || IsPinned(record)));
             _kept.Add(keep);
             if (keep)

@@ -188,8 +188,10 @@ internal sealed class CompactionRun(LogState state, SegmentSet segments, DirtyRa
 
             // Checked first, because a wrong offset in the table would remove records that have to stay.
             records.RequireOrder(header);
+            var lookahead = new KeyLookahead(keys, records.GetEnumerator());
             foreach (Record record in records)
             {
+                lookahead.Step();
                 if (record.HasKey && record.Offset >= dirty.Start)
                 {
                     keys.Set(record.KeySpan, record.Offset);

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace Barnabas.Storage.Compaction;
 
@@ -8,10 +9,18 @@ namespace Barnabas.Storage.Compaction;
 /// the keys, and seeds the hash at random, so that nobody can craft keys that collide. The table is native memory, which returns to the system as
 /// soon as it is freed. For one run by one thread.
 /// </summary>
+/// <remarks>
+/// A search passes only slots with a larger hash (ordered hashing, by Amble and Knuth). So a key that is absent, as most keys of a
+/// long log are, costs no more than one that is present.
+/// </remarks>
 internal sealed unsafe class KeyOffsets : IDisposable
 {
     private const int SlotSize = 24;
     private const int FewestSlots = 1024;
+    private const int CacheLineBytes = 64;
+
+    /// <summary>A smaller table stays in the processor's caches.</summary>
+    private const int MaxCachedSlots = 100_000;
 
     private readonly long _seed;
     private readonly double _loadFactor;
@@ -35,6 +44,8 @@ internal sealed unsafe class KeyOffsets : IDisposable
     /// <summary>Whether to stop adding batches. The rest of a batch that has been started may still be added.</summary>
     public bool IsFull => Count >= _length * _loadFactor;
 
+    public bool GainsByPrefetch => Sse.IsSupported && _length > MaxCachedSlots;
+
     /// <summary>The keys of all records below this offset are in the table.</summary>
     public long End { get; set; }
 
@@ -43,24 +54,38 @@ internal sealed unsafe class KeyOffsets : IDisposable
     {
         UInt128 hash = Hash(key);
         Slot* slot = Find(hash);
-        if (slot->IsEmpty)
+        if (!slot->IsEmpty && slot->Hash == hash)
         {
-            // Keep one slot empty, because a search ends at an empty slot.
-            if (Count == _length - 1)
-            {
-                Grow();
-                slot = Find(hash);
-            }
-
-            slot->Hash = hash;
-            Count++;
+            slot->Next = offset + 1;
+            return;
         }
 
-        slot->Next = offset + 1;
+        // Keep one slot empty, because a search ends at an empty slot.
+        if (Count == _length - 1)
+        {
+            Grow();
+            slot = Find(hash);
+        }
+
+        Insert(new Slot { Hash = hash, Next = offset + 1 }, slot);
+        Count++;
     }
 
     /// <summary>Returns the last offset of a key, or -1 if the key is not in the table.</summary>
-    public long Get(ReadOnlySpan<byte> key) => Find(Hash(key))->Next - 1;
+    public long Get(ReadOnlySpan<byte> key)
+    {
+        UInt128 hash = Hash(key);
+        Slot* slot = Find(hash);
+        return slot->Hash == hash ? slot->Next - 1 : -1;
+    }
+
+    /// <summary>Starts to load the slot of a key that will be needed soon. Only for a table that <see cref="GainsByPrefetch"/>.</summary>
+    public void Prefetch(ReadOnlySpan<byte> key)
+    {
+        Slot* home = HomeOf(Hash(key));
+        Sse.Prefetch0(home);
+        Sse.Prefetch0((byte*)home + CacheLineBytes);
+    }
 
     public void Dispose()
     {
@@ -71,18 +96,36 @@ internal sealed unsafe class KeyOffsets : IDisposable
 
     private UInt128 Hash(ReadOnlySpan<byte> key) => XxHash128.HashToUInt128(key, _seed);
 
-    /// <summary>Finds the slot that holds the hash, or the empty slot where it belongs.</summary>
+    /// <summary>Finds the slot that holds the hash, or else the slot where it belongs. An empty slot has the least hash.</summary>
     private Slot* Find(UInt128 hash)
     {
         ObjectDisposedException.ThrowIf(_length == 0, this);
-        long i = (long)Math.BigMul((ulong)hash, (ulong)_length, out _);
-        while (!_slots[i].IsEmpty && _slots[i].Hash != hash)
+        Slot* slot = HomeOf(hash);
+        while (slot->Hash > hash)
         {
-            i = i + 1 == _length ? 0 : i + 1;
+            slot = After(slot);
         }
 
-        return _slots + i;
+        return slot;
     }
+
+    /// <summary>Puts a new entry where it belongs. Each entry that has to give way moves on in the same manner.</summary>
+    private void Insert(Slot entry, Slot* slot)
+    {
+        for (; !slot->IsEmpty; slot = After(slot))
+        {
+            if (slot->Hash < entry.Hash)
+            {
+                (*slot, entry) = (entry, *slot);
+            }
+        }
+
+        *slot = entry;
+    }
+
+    private Slot* HomeOf(UInt128 hash) => _slots + Math.BigMul((ulong)hash, (ulong)_length, out _);
+
+    private Slot* After(Slot* slot) => slot + 1 == _slots + _length ? _slots : slot + 1;
 
     private void Grow()
     {
@@ -93,7 +136,7 @@ internal sealed unsafe class KeyOffsets : IDisposable
         {
             if (!slot->IsEmpty)
             {
-                *Find(slot->Hash) = *slot;
+                Insert(*slot, Find(slot->Hash));
             }
         }
 

@@ -23,7 +23,7 @@ public sealed class KeyOffsetsTests
 
         Assert.Equal(expected.Count, keys.Count);
         Assert.All(expected, pair => Assert.Equal(pair.Value, keys.Get(Encoding.UTF8.GetBytes(pair.Key))));
-        Assert.Equal(-1, keys.Get("other"u8));
+        Assert.All(Enumerable.Range(0, 1000), other => Assert.Equal(-1, keys.Get(Encoding.UTF8.GetBytes($"other {other}"))));
     }
 
     [Fact]
