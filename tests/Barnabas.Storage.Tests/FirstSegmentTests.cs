@@ -1,6 +1,7 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Management;
 using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
@@ -61,6 +62,35 @@ public sealed class FirstSegmentTests : IDisposable
     }
 
     [Fact]
+    public void Retention_that_is_killed_at_any_step_is_no_loss()
+    {
+        int steps = 0;
+        for (bool isKilled = true; isKilled; steps++)
+        {
+            var disk = new FaultyDisk(FileDisk.Instance) { KeepsPower = true };
+            using (LogManager first = Open(disk))
+            {
+                PartitionLog log = Fill(first, 5);
+                log.UpdateHighWatermark(2);
+                disk.ChangesLeft = steps;
+                log.DeleteOldSegments(Batch.Time + (2 * Hour));
+                isKilled = disk.ChangesLeft <= 0;
+            }
+
+            using (LogManager second = Open())
+            {
+                Assert.Empty(_events.OfType<LogEvent.StartsLater>());
+                Assert.Equal((5L, false), (second.Logs.Single().LogEndOffset, second.Logs.Single().WasDamaged));
+            }
+
+            Array.ForEach(Directory.GetFiles(_root.Path), File.Delete);
+            Directory.Delete(_root.Combine("t-0"), recursive: true);
+        }
+
+        Assert.InRange(steps, 6, 50);
+    }
+
+    [Fact]
     public void Retention_is_no_loss_without_its_checkpoint()
     {
         using (LogManager first = Open())
@@ -70,6 +100,8 @@ public sealed class FirstSegmentTests : IDisposable
             Assert.Equal(2, log.DeleteOldSegments(Batch.Time + (2 * Hour)));
         }
 
+        // The note of the chain has the size of the two closed segments that are left.
+        Assert.Single(Directory.GetFiles(_root.Combine("t-0"), $"{4:D20}.chain-2-{2 * Config.SegmentBytes}.deleted"));
         File.Delete(Checkpoint);
         RequireIntactFrom(2);
     }
@@ -178,11 +210,16 @@ public sealed class FirstSegmentTests : IDisposable
 
     private void Delete(string pattern) => Array.ForEach(Directory.GetFiles(_root.Combine("t-0"), pattern), File.Delete);
 
-    private LogManager Open() => LogManager.Open(new LogManagerOptions
+    private LogManager Open(IDisk? disk = null) => LogManager.Open(new LogManagerOptions
     {
         LogDirectories = [_root.Path],
         ConfigOf = static _ => Config,
-        Context = new StorageContext(TimeProvider.System, new Random(7)) { Background = static _ => { }, OnEvent = _events.Add },
+        Context = new StorageContext(TimeProvider.System, new Random(7))
+        {
+            Disk = disk ?? FileDisk.Instance,
+            Background = static _ => { },
+            OnEvent = _events.Add,
+        },
         RecoveryThreadsPerDirectory = 1,
     });
 }

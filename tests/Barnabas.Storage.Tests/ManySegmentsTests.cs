@@ -38,6 +38,29 @@ public sealed class ManySegmentsTests
     }
 
     [Fact]
+    public void Removing_the_first_segments_step_by_step_does_not_copy_the_others_each_time()
+    {
+        const int Count = 100 * Step;
+        using var fixture = new LogFixture();
+        LogSegment[] all = [.. Enumerable.Range(0, Count)
+            .Select(n => new LogSegment(fixture.Context.OpenFiles, fixture.Root, 10L * n, fixture.Now, 0))];
+        var set = new SegmentSet(all);
+        long allocated = 0;
+        for (int first = Step; first < Count; first += Step)
+        {
+            allocated -= GC.GetAllocatedBytesForCurrentThread();
+            set = set.WithoutFirst(Step);
+            allocated += GC.GetAllocatedBytesForCurrentThread();
+
+            Assert.Equal(all[first..], set.All.ToArray());
+            Assert.Equal((all[first], all[^1], Count - first), (set.First, set.Active, set.Count));
+            Assert.Equal((-1, 0, 1), (set.Floor((10 * first) - 1), set.Floor(10 * first), set.Floor((10 * first) + 15)));
+        }
+
+        Assert.InRange(allocated, 0, 4 * Count * sizeof(long));
+    }
+
+    [Fact]
     public void Compaction_swaps_a_bounded_number_of_segments_at_a_time()
     {
         using var fixture = new LogFixture(KeyedLog.Config with { SegmentBytes = 1 << 20 });

@@ -383,8 +383,11 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
 
     private int Remove(int count)
     {
+        // The chain changes first, so that the start after a crash does not take the renamed segments for lost.
         SegmentSet segments = state.Segments;
-        state.Segments = segments.WithoutFirst(count);
+        SegmentSet rest = segments.WithoutFirst(count);
+        state.Chain?.Shorten(segments, rest);
+        state.Segments = rest;
         long due = state.Context.UptimeAfter(state.Config.FileDeleteDelayMs);
 
         // A segment that cannot be renamed returns to the log, below its start, so that it is not forgotten and found again by the next start.
@@ -414,7 +417,6 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
             }
         }
 
-        state.Chain?.Update(state.Segments);
         return count;
     }
 }

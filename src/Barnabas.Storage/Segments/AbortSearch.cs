@@ -6,7 +6,7 @@ namespace Barnabas.Storage.Segments;
 /// Finds the aborted transactions of a read in one set of segments. An abort may lie any distance behind its records, so the
 /// search remembers the bounds of the runs of closed segments that it has passed, and skips them the next time. Thread-safe.
 /// </summary>
-internal sealed class AbortSearch(LogSegment[] segments)
+internal sealed class AbortSearch(ArraySegment<LogSegment> segments)
 {
     /// <summary>The runs have 16 segments, 256, and so on.</summary>
     private const int BitsPerLevel = 4;
@@ -15,7 +15,7 @@ internal sealed class AbortSearch(LogSegment[] segments)
 
     /// <summary>The known bounds by level and number of the run. A racing search can only write the same value.</summary>
     private readonly StrongBox<AbortBounds>?[][] _runs = [.. Enumerable.Range(1, Levels)
-        .Select(level => new StrongBox<AbortBounds>?[(segments.Length - 1) >> (level * BitsPerLevel)])];
+        .Select(level => new StrongBox<AbortBounds>?[(segments.Count - 1) >> (level * BitsPerLevel)])];
 
     /// <summary>Adds the transactions that affect a read of [fetchOffset, upperBound), from a segment on.</summary>
     /// <returns>The number of segments and runs that it looked at.</returns>
@@ -23,7 +23,7 @@ internal sealed class AbortSearch(LogSegment[] segments)
     {
         int steps = 0;
         bool isComplete = false;
-        for (int next = first; next < segments.Length && !isComplete; steps++)
+        for (int next = first; next < segments.Count && !isComplete; steps++)
         {
             (int length, AbortBounds bounds) = LongestMiss(next, upperBound);
             isComplete = length > 0 ? bounds.Ends(upperBound) : segments[next].TransactionIndex.Collect(fetchOffset, upperBound, into);
@@ -52,7 +52,7 @@ internal sealed class AbortSearch(LogSegment[] segments)
     /// <summary>Sums up the runs that end before a segment, if all their parts are known. No run has the active segment.</summary>
     private void NoteRunsBefore(int end)
     {
-        for (int level = 1; level <= Levels && end < segments.Length && end % (1 << (level * BitsPerLevel)) == 0; level++)
+        for (int level = 1; level <= Levels && end < segments.Count && end % (1 << (level * BitsPerLevel)) == 0; level++)
         {
             int run = (end >> (level * BitsPerLevel)) - 1;
             if (BoundsOf(level, run) is null && SumOfParts(level, run) is { } bounds)

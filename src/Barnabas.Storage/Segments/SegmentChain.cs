@@ -61,7 +61,13 @@ internal sealed class SegmentChain(LogNotes notes)
 
     /// <summary>Called after segments have come or gone.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public void Update(SegmentSet segments)
+    public void Update(SegmentSet segments) => Update(segments, before: null);
+
+    /// <summary>Called before the first segments go. Adds up only their sizes, and not those of the rest.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void Shorten(SegmentSet all, SegmentSet rest) => Update(rest, before: all);
+
+    private void Update(SegmentSet segments, SegmentSet? before)
     {
         ReadOnlySpan<LogSegment> chain = segments.All[(segments.Floor(_from - 1) + 1)..];
         try
@@ -74,7 +80,10 @@ internal sealed class SegmentChain(LogNotes notes)
             {
                 long from = chain[0].BaseOffset;
                 long last = chain[^1].BaseOffset;
-                notes.Replace(Note, new LogNote(NoteKind.Chain, last, SizeOf(segments, from, last), From: from));
+                long bytes = before is not null && Note is { } old && old.Offset == last && old.From >= before.First.BaseOffset && old.From <= from
+                    ? old.Bytes - SizeOf(before, old.From, from)
+                    : SizeOf(segments, from, last);
+                notes.Replace(Note, new LogNote(NoteKind.Chain, last, bytes, From: from));
             }
         }
         catch (IOException failure) when (failure.IsTransient())
