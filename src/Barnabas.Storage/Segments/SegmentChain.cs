@@ -80,7 +80,8 @@ internal sealed class SegmentChain(LogNotes notes)
             {
                 long from = chain[0].BaseOffset;
                 long last = chain[^1].BaseOffset;
-                long bytes = before is not null && Note is { } old && old.Offset == last && old.From >= before.First.BaseOffset && old.From <= from
+                long bytes = before is not null && Note is { } old && old.Offset == last
+                    && old.From >= before.First.BaseOffset && old.From <= from
                     ? old.Bytes - SizeOf(before, old.From, from)
                     : SizeOf(segments, from, last);
                 notes.Replace(Note, new LogNote(NoteKind.Chain, last, bytes, From: from));

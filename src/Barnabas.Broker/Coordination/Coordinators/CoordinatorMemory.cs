@@ -22,8 +22,10 @@ internal sealed partial class CoordinatorMemory<TShard>(
     ILogger logger)
     where TShard : class, ICoordinatorShard
 {
+    private const int KeysPerMsOfLeisure = 2;
+    private const int MaxLeisureMs = 60_000;
+
     private readonly TimeSpan _interval = TimeSpan.FromSeconds(2);
-    private readonly TimeSpan _leisurePerKey = TimeSpan.FromMicroseconds(500);
     private readonly TimeSpan _timeout = TimeSpan.FromSeconds(20);
     private readonly OnceAMinute _warnings = new(tasks.Time);
 
@@ -97,7 +99,8 @@ internal sealed partial class CoordinatorMemory<TShard>(
         lock (_gate)
         {
             // Measuring a million keys takes a while, and exact figures decide nothing while the budget has much room.
-            TimeSpan leisure = _hasRefused || budget.IsCrowded(BudgetPool.State) ? TimeSpan.Zero : _entries.Count * _leisurePerKey;
+            bool isUrgent = _hasRefused || budget.IsCrowded(BudgetPool.State);
+            TimeSpan leisure = TimeSpan.FromMilliseconds(isUrgent ? 0 : Math.Min(_entries.Count / KeysPerMsOfLeisure, MaxLeisureMs));
             if (_isMeasuring || tasks.Time.GetElapsedTime(_measuredAt) < _interval + (4 * _took) + leisure)
             {
                 return false;
