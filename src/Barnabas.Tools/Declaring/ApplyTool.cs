@@ -142,7 +142,12 @@ internal sealed class ApplyTool : Tool
         {
             if (run.Context.Time.GetElapsedTime(began) > ReadTimeout)
             {
-                throw new ToolException("The cluster has accepted all changes, but does not show them. Run the command again to see what differs.");
+                throw new ToolException(
+                [
+                    .. next.Changes().Take(MaxMistakes).Select(static change => $"{change.Subject} still differs."),
+                    "The cluster has accepted all changes, but differs from the files. Somebody else may have changed it meanwhile. "
+                    + "Run the command again.",
+                ]);
             }
 
             await Task.Delay(ReadBackoff, run.Context.Time, run.Cancellation).ConfigureAwait(false);
@@ -163,10 +168,11 @@ internal sealed class ApplyTool : Tool
             steps.ChangeRulesAsync, steps.ChangeTopicSettingsAsync, steps.CreateTopicsAsync, steps.GrowTopicsAsync, steps.AddAclsAsync,
             steps.ChangeQuotasAsync, steps.SetPasswordsAsync, DeleteTopicsAsync, steps.WithdrawUsersAsync, steps.WithdrawAclsAsync,
         ];
+        Dictionary<string, string?> claims = planned.ClaimsDuring();
         bool isWhole = false;
         try
         {
-            await RecordAsync(run, admin, planned.ClaimsDuring()).ConfigureAwait(false);
+            await RecordAsync(run, admin, claims).ConfigureAwait(false);
             foreach (Func<Task<bool>> step in order)
             {
                 await step().ConfigureAwait(false);
@@ -180,11 +186,11 @@ internal sealed class ApplyTool : Tool
             run.Context.Error.WriteLines(isWhole ? [] : made);
         }
 
-        FilePlan shown = await AwaitShownAsync(run, PlanAsync, static next => next.Plan.IsEmpty && next.ClaimsDuring().Count == 0).ConfigureAwait(false);
+        FilePlan shown = await AwaitShownAsync(run, PlanAsync, next => next.Plan.IsEmpty && next.Shows(claims)).ConfigureAwait(false);
         if (shown.ClaimsAfter() is { Count: > 0 } released)
         {
             await RecordAsync(run, admin, released).ConfigureAwait(false);
-            await AwaitShownAsync(run, PlanAsync, static next => next.ClaimsAfter().Count == 0).ConfigureAwait(false);
+            await AwaitShownAsync(run, PlanAsync, next => next.Shows(released)).ConfigureAwait(false);
         }
 
         async Task<FilePlan> PlanAsync() => new(files, await ReadAsync(run, admin, files).ConfigureAwait(false), static (_, _) => true);

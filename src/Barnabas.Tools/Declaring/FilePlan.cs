@@ -49,6 +49,9 @@ internal sealed class FilePlan
     public Dictionary<string, string?> ClaimsAfter() =>
         _claims.ChangesFor(_files.Owners.Select(static one => (one.Key, one.Value.Claims.AsEnumerable())));
 
+    /// <summary>Whether the cluster has these changes of the claims. An interrupted run's last request may have added others.</summary>
+    public bool Shows(Dictionary<string, string?> claims) => claims.All(claim => State.Settings.ContainsKey(claim.Key) == (claim.Value is not null));
+
     /// <summary>The other file that declares what a change would change; null if there is none.</summary>
     public string? RivalOf(PlannedChange change) => change.Action == Add ? null : _others.GetValueOrDefault(Claims.On(change.Subject, change.Key));
 

@@ -4,6 +4,8 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
 using Barnabas.Testing;
+using Barnabas.Tools.Declaring;
+using Barnabas.Tools.Running;
 using Barnabas.Tools.Tests.Running;
 using Barnabas.Tools.Tests.Status;
 
@@ -161,6 +163,25 @@ public sealed class ApplyToolTests : IAsyncLifetime
         Assert.Single(await AclsOfAsync("ci"));
     }
 
+    [Fact]
+    public async Task A_run_succeeds_if_another_one_has_left_its_claims_since_the_plan()
+    {
+        const string Mine = "topics: [{ name: mine, config: { retention.ms: 1h } }]";
+        await File.WriteAllTextAsync(_home.Combine("kafka.yaml"), Mine);
+        using var keyboard = new HeldKeyboard();
+        using var error = new StringWriter();
+        var context = new ToolContext(keyboard, Stream.Null, error) { IsInputTerminal = true };
+        string arguments = $"{_home.Combine("kafka.yaml")} --bootstrap-server {_kafka.BootstrapServers} {LoginOf(TestUser.Admin)}";
+        Task<int> first = ToolRunner.RunAsync(new ApplyTool(), OurTool.Words(arguments), context, TestContext.Current.CancellationToken);
+        await Task.WhenAny(first, keyboard.Asked.Task);
+
+        (await ApplyAsync("topics: [{ name: other, config: { retention.ms: 1h } }]")).Succeeded();
+        keyboard.Answered.SetResult();
+
+        Assert.True(await first == 0, error.ToString());
+        Assert.Equal("Nothing to change.\n", (await ApplyAsync(Mine, "--dry-run")).Out);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -172,6 +193,10 @@ public sealed class ApplyToolTests : IAsyncLifetime
             using var stop = new CancellationTokenSource(random.Next(60));
             await File.WriteAllTextAsync(_home.Combine("kafka.yaml"), RandomFile(random, round));
             await OurTool.RunAsync("apply", OurTool.Words($"{_home.Combine("kafka.yaml")} {Forced} {LoginOf(TestUser.Admin)}"), stop: stop.Token);
+
+            // The controller may still be busy with the interrupted run's last request. A later change queues up behind that one.
+            await As(TestUser.Admin).RunAsync($"topics create barrier-{round}");
+            await Until.ReachedAsync("the broker has the barrier", () => Task.FromResult(Image.Topics.Find($"barrier-{round}") is not null));
 
             string file = RandomFile(random, round);
             (await ApplyAsync(file, Forced)).Succeeded();
@@ -229,5 +254,19 @@ public sealed class ApplyToolTests : IAsyncLifetime
     {
         await File.WriteAllTextAsync(_home.Combine($"{owner}.yaml"), text);
         return await As(user).TryAsync($"apply {_home.Combine($"{owner}.yaml")} {flags}");
+    }
+
+    /// <summary>Answers a question with yes, but only when the test allows it.</summary>
+    private sealed class HeldKeyboard() : MemoryStream("y\n"u8.ToArray())
+    {
+        public TaskCompletionSource Asked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Answered { get; } = new();
+
+        public override int ReadByte()
+        {
+            Asked.TrySetResult();
+            return Answered.Task.Wait(TimeSpan.FromMinutes(1)) ? base.ReadByte() : -1;
+        }
     }
 }
