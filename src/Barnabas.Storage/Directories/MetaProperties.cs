@@ -11,6 +11,7 @@ namespace Barnabas.Storage.Directories;
 internal sealed record MetaProperties(string ClusterId, int NodeId, Guid? DirectoryId)
 {
     public const string FileName = "meta.properties";
+    public const string VersionKey = "version";
 
     /// <summary>
     /// Whether the file has version 0, which a broker in ZooKeeper mode writes and needs. A migration keeps it, so that the broker can be rolled back.
@@ -33,7 +34,8 @@ internal sealed record MetaProperties(string ClusterId, int NodeId, Guid? Direct
         }
 
         Dictionary<string, string> properties = PropertiesFile.Read(disk, path);
-        if (properties.GetValueOrDefault("version") is var version && version is not ("0" or "1"))
+        string version = JournalGuard.Unguarded(properties.GetValueOrDefault(VersionKey, ""));
+        if (version is not ("0" or "1"))
         {
             throw new InvalidDataException($"{path} has version '{version}'; only 0 and 1 are supported.");
         }
@@ -54,11 +56,12 @@ internal sealed record MetaProperties(string ClusterId, int NodeId, Guid? Direct
         return new MetaProperties(clusterId, nodeId, directoryId) { IsOfZooKeeperMode = version == "0" };
     }
 
+    /// <summary>Writes the file of a directory. The directory's <see cref="JournalGuard"/> stays as it is.</summary>
     public void Write(IDisk disk, string directory)
     {
         var properties = new Dictionary<string, string>
         {
-            ["version"] = Version,
+            [VersionKey] = JournalGuard.IsRaised(disk, directory) ? Version + JournalGuard.Suffix : Version,
             ["cluster.id"] = ClusterId,
             [NodeKey] = NodeId.ToString(CultureInfo.InvariantCulture),
         };

@@ -9,12 +9,15 @@ namespace Barnabas.Storage.Directories;
 internal static class PropertiesFile
 {
     /// <exception cref="InvalidDataException">An escape is malformed.</exception>
-    public static Dictionary<string, string> Read(IDisk disk, string path)
+    public static Dictionary<string, string> Read(IDisk disk, string path) => Parse(disk.ReadFile(path), path);
+
+    /// <exception cref="InvalidDataException">An escape is malformed.</exception>
+    public static Dictionary<string, string> Parse(byte[] content, string path)
     {
         try
         {
             // Trim the values, because a stray space after an id is not part of it.
-            return JavaProperties.Parse(disk.ReadFile(path)).ToDictionary(static pair => pair.Key, static pair => pair.Value.Trim(), StringComparer.Ordinal);
+            return JavaProperties.Parse(content).ToDictionary(static pair => pair.Key, static pair => pair.Value.Trim(), StringComparer.Ordinal);
         }
         catch (FormatException malformed)
         {
@@ -22,7 +25,10 @@ internal static class PropertiesFile
         }
     }
 
-    public static void Write(IDisk disk, string path, IReadOnlyDictionary<string, string> properties)
+    public static void Write(IDisk disk, string path, IReadOnlyDictionary<string, string> properties) =>
+        disk.ReplaceFile(path, Format(properties));
+
+    public static byte[] Format(IReadOnlyDictionary<string, string> properties)
     {
         var text = new StringBuilder("#\n");
         foreach ((string key, string value) in properties)
@@ -30,7 +36,7 @@ internal static class PropertiesFile
             text.Append(Escape(key)).Append('=').Append(Escape(value)).Append('\n');
         }
 
-        disk.ReplaceFile(path, text.ToString());
+        return Encoding.ASCII.GetBytes(text.ToString());
     }
 
     private static string Escape(string text)
