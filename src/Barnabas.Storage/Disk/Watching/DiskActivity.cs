@@ -39,6 +39,9 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
     /// <summary>Times the flushes that records wait for.</summary>
     public WritePace FlushPace { get; } = new(time);
 
+    /// <summary>The times from asking for a log's flush until the flush was done.</summary>
+    public DurationTotals FlushWaits { get; } = new();
+
     /// <summary>Whether any call is overdue, even a flush.</summary>
     public bool IsOverdue => _overdue > 0;
 
@@ -73,6 +76,10 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
 
         return default;
     }
+
+    /// <summary>Called once for each shared flush of a log. Takes no lock and allocates nothing.</summary>
+    /// <param name="wait">The time from the first request for the flush until the flush was done.</param>
+    public void OnFlushWaited(TimeSpan wait) => FlushWaits.Add(wait);
 
     /// <summary>Called once a second.</summary>
     public void Sample()
