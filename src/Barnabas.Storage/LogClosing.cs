@@ -1,4 +1,5 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Compaction;
 using Barnabas.Storage.Logs;
 using Barnabas.Storage.Segments;
@@ -25,7 +26,7 @@ internal sealed class LogClosing(LogState state, LogFlusher flusher, LogCompacti
         lock (state.SyncLock)
         {
             bool wasAsClosed = flusher.IsAsClosed;
-            ErrorCode error = flusher.Flush(state.LogEndOffset);
+            ErrorCode error = flusher.FlushRecords();
             error = error == ErrorCode.None ? state.Guarded(() => Complete(wasAsClosed)) : error;
             TryCloseHandles(Timeout.InfiniteTimeSpan);
             return error;
@@ -65,23 +66,38 @@ internal sealed class LogClosing(LogState state, LogFlusher flusher, LogCompacti
     /// <summary>The next start trusts these files, and assumes from a missing snapshot that no producer had an id.</summary>
     private void Complete(bool wasAsClosed)
     {
+        LogSegment active = state.Segments.Active;
         bool mustSync = !wasAsClosed;
+        bool isTrimmed = active.Log.Exists && active.Log.Length != active.Size;
+        EpochEntry[]? epochs;
         lock (state.AppendLock)
         {
             state.Producers.AdvanceMapEndOffset(state.LogEndOffset);
             mustSync |= state.Snapshots.Take(state.Producers);
-            state.Notes.Remove(static note => note.Kind == NoteKind.Journal);
+            epochs = wasAsClosed ? null : state.Epochs.Unsaved(state.LogEndOffset);
             foreach (LogSegment segment in state.Segments.All)
             {
                 segment.Complete();
             }
         }
 
+        // The flush may have left these two to us.
+        state.WithReserve(() => state.Identity.Sync(state.Syncer));
+        if (epochs is not null)
+        {
+            state.WithReserve(() => state.Epochs.Prepare(epochs, state.Syncer).Invoke());
+        }
+
         foreach (LogSegment segment in state.Segments.All)
         {
-            if (segment.HasUnsavedIndexes || (mustSync && segment == state.Segments.Active))
+            if (segment.HasUnsavedIndexes || (mustSync && isTrimmed && segment == active))
             {
                 flusher.TrySeal(segment, state.Truncations);
+            }
+            else if (mustSync && segment == active)
+            {
+                // The flush has made the records durable.
+                segment.SyncIndexes(state.Syncer);
             }
         }
 

@@ -34,7 +34,7 @@ internal sealed class PartitionLog
     private PartitionLog(PartitionLogOptions options, LoadedLog loaded)
     {
         _state = new LogState(options, loaded);
-        Flusher = new LogFlusher(_state, loaded.IsAsClosed);
+        Flusher = LogFlusher.Of(_state, loaded);
         ResumePoints = new ResumePoints(_state, Flusher);
         _writer = new LogWriter(_state, Flusher, ResumePoints);
         Salvage = new LogSalvage(_state);

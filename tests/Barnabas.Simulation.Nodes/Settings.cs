@@ -68,7 +68,7 @@ internal sealed record Settings(TimeSpan Delay, int SlowPercent, TimeSpan Betwee
     internal long ResumePointBytes { get; init; } = StorageContext.DefaultResumePointBytes;
 
     internal JournalOptions Journal => Has(Features.Journal)
-        ? new() { FileBytes = 8192, BlockBytes = 64, MaxEntryBytes = 1024, MinLogs = 1, MinFlushes = 1, HasSeededIds = true }
+        ? new() { MinFileBytes = 4096, MaxFileBytes = 16_384, BlockBytes = 64, MaxEntryBytes = 1024, HasSeededIds = true }
         : JournalOptions.Off;
 
     /// <summary>Whether the disks have the rules of Windows, and a virus scanner.</summary>

@@ -73,9 +73,8 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
             FollowerCachedBytes = RackAwareSelection.IsNamed(configuration.ReplicaSelectorClass) ? -1 : configuration.LogFollowerCacheBytes,
             Threads = new(diskThreads, "disk", () => current.Value.NumIoThreads),
             Background = diskThreads.Pool("disk background", () => current.Value.BackgroundThreads),
-            NewSyncThreads = _ => new SyncThreads(
-                new DiskThreads(options.Threads, "disk flush", () => current.Value.FlushThreads),
-                options.Threads.Pool("disk sync", () => current.Value.BackgroundThreads)),
+            NewSyncThreads = context => SyncThreads.Dedicated(
+                options.Threads, new SyncWidth(options.Time, context.MaxSyncsAtOnce), () => current.Value.BackgroundThreads),
         };
         prepared ??= await new LogDirectoryPreparation(options, storage, new Random(random.Next()), logger).PrepareAsync(cancellation).ConfigureAwait(false);
         if (options.Disk is FileDisk)

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Barnabas.Threading;
 
 /// <summary>The runtime's thread pool, and dedicated threads for work that blocks on disks.</summary>
@@ -5,6 +7,9 @@ internal sealed class SystemThreads : Threads
 {
     /// <summary>Callers of <see cref="RunWithin"/> leave a disk alone once it hangs, which limits the threads.</summary>
     private readonly WorkerThreads _probes = new("disk probe", static () => int.MaxValue);
+
+    /// <summary>Each caller of <see cref="ForEach"/> limits its own threads.</summary>
+    private readonly WorkerThreads _batches = new("disk batch", static () => int.MaxValue);
 
     public override void Post(Action work) => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false);
 
@@ -48,8 +53,42 @@ internal sealed class SystemThreads : Threads
         return done.Task.Wait(timeout);
     }
 
-    public override void ForEach<T>(IEnumerable<T> items, int limit, Action<T> work) =>
-        Parallel.ForEach(items, new ParallelOptions { MaxDegreeOfParallelism = Math.Max(limit, 1) }, work);
+    /// <summary>The work waits for disks, and the thread pool would add threads for it only slowly. The caller takes part.</summary>
+    public override void ForEach<T>(IEnumerable<T> items, int limit, Action<T> work)
+    {
+        var left = new ConcurrentQueue<T>(items);
+        var failures = new ConcurrentQueue<Exception>();
+        int workers = Math.Clamp(left.Count, 1, Math.Max(limit, 1));
+        var running = new CountdownEvent(workers);
+        for (int i = 1; i < workers; i++)
+        {
+            _batches.Post(Work);
+        }
+
+        Work();
+        running.Wait();
+        if (!failures.IsEmpty)
+        {
+            throw new AggregateException(failures);
+        }
+
+        void Work()
+        {
+            try
+            {
+                while (failures.IsEmpty && left.TryDequeue(out T? item))
+                {
+                    work(item);
+                }
+            }
+            catch (Exception failure)
+            {
+                failures.Enqueue(failure);
+            }
+
+            running.Signal();
+        }
+    }
 
     public override ValueTask Yield() => new(PoolYield.Instance, 0);
 

@@ -17,6 +17,9 @@ internal sealed class WorkerThreads(string name, Func<int> limit)
     private int _threads;
     private int _idle;
 
+    /// <summary>The threads that have been started, and have not looked for work yet.</summary>
+    private int _starting;
+
     /// <summary>Starts a thread. Tests replace it with one that fails.</summary>
     public Action<Thread> Start { get; init; } = static thread => thread.UnsafeStart();
 
@@ -33,13 +36,23 @@ internal sealed class WorkerThreads(string name, Func<int> limit)
                 Monitor.Pulse(_work);
                 return;
             }
+        }
 
-            if (_threads >= Limit)
+        StartIfNeeded();
+    }
+
+    /// <summary>Starts a thread if queued work has none, and the limit allows that.</summary>
+    private void StartIfNeeded()
+    {
+        lock (_work)
+        {
+            if (_work.Count <= _idle + _starting || _threads >= Limit)
             {
                 return;
             }
 
             _threads++;
+            _starting++;
         }
 
         try
@@ -55,21 +68,31 @@ internal sealed class WorkerThreads(string name, Func<int> limit)
 
     private void Work()
     {
-        while (TryTake(out Action? work))
+        bool isNew = true;
+        while (TryTake(isNew, out Action? work, out bool hasBacklog))
         {
+            if (hasBacklog)
+            {
+                // The limit may have risen since that work was queued.
+                StartIfNeeded();
+            }
+
             work();
+            isNew = false;
         }
     }
 
     /// <summary>Takes the next piece of work. Returns false if this thread must exit.</summary>
-    private bool TryTake([NotNullWhen(true)] out Action? work)
+    private bool TryTake(bool isNew, [NotNullWhen(true)] out Action? work, out bool hasBacklog)
     {
         lock (_work)
         {
+            _starting -= isNew ? 1 : 0;
             while (_threads <= Limit)
             {
                 if (_work.TryDequeue(out work))
                 {
+                    hasBacklog = _work.Count > _idle + _starting;
                     return true;
                 }
 
@@ -86,6 +109,7 @@ internal sealed class WorkerThreads(string name, Func<int> limit)
             Monitor.Pulse(_work);
             _threads--;
             work = null;
+            hasBacklog = false;
             return false;
         }
     }

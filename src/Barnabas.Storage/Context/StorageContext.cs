@@ -84,10 +84,14 @@ internal sealed record StorageContext
     /// <summary>How many appended bytes make a log save a resume point at once.</summary>
     internal long ResumePointBytes { get; init; } = DefaultResumePointBytes;
 
-    internal JournalOptions Journal { get; init; } = JournalOptions.Default;
+    /// <summary>Only a broker needs a journal, because only its flushes are many and small.</summary>
+    internal JournalOptions Journal { get; init; } = JournalOptions.Off;
 
     /// <summary>How many partition files are kept open at a time, for all logs together. A broker can have more partitions than that.</summary>
     public int MaxOpenFiles { get; init; } = OpenFileLimit.Share - OpenFileLimit.NodeReserve;
+
+    /// <summary>How many syncs a log directory runs at once at most. They only wait, but each needs open files.</summary>
+    internal int MaxSyncsAtOnce => Math.Clamp(MaxOpenFiles / 8, 2, 64);
 
     /// <summary>Returns the current value of <c>producer.id.expiration.ms</c>.</summary>
     public Func<long> ProducerIdExpirationMs { get; init; } = static () => 24 * 3600_000L;
@@ -136,8 +140,9 @@ internal sealed record StorageContext
     }
 
     /// <summary>Returns a syncer for a directory of logs. All of them together warn once if directories cannot be synced.</summary>
-    internal LogSyncer NewSyncer(string directory) => new(Disk, directory)
+    internal LogSyncer NewSyncer(string directory, SyncWidth? width = null) => new(Disk, directory)
     {
+        Width = width,
         OnUnsupported = refusal =>
         {
             if (!Interlocked.Exchange(ref _hasWarnedOfSyncs.Value, true))

@@ -143,9 +143,16 @@ internal static partial class StorageLog
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Other software has opened {Directory} after a crash, without replaying the journal. If that crash was a power failure, "
+        Message = "Other software may have opened {Directory} after a crash, without replaying the journal. If that crash was a power failure, "
             + "acknowledged records may exist only in {Path}. Check the partitions, and then delete that file")]
     public static partial void JournalSkipped(ILogger logger, string directory, string path);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The journal file {Path} has records of {Count} segments that are in no log directory, so the file is kept. "
+            + "Somebody may have removed or moved a partition's files after a crash. If that crash was a power failure, "
+            + "acknowledged records may exist only in this file. Check the partitions, and then delete the file")]
+    public static partial void JournalUnapplied(ILogger logger, string path, int count);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

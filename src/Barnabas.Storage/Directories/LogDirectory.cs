@@ -34,11 +34,11 @@ internal sealed class LogDirectory
     {
         DirectoryPath = FullPath(path);
         _context = context;
-        Syncer = context.NewSyncer(DirectoryPath);
         Threads = context.NewSyncThreads(context);
+        Syncer = context.NewSyncer(DirectoryPath, Threads.Width);
         Checkpoints = new DirectoryCheckpoints(DirectoryPath, Syncer, context);
         Room = new DirectorySpace(context.Disk, DirectoryPath);
-        Journal = new Journal(DirectoryPath, Syncer, Threads, context);
+        Journal = new Journal(DirectoryPath, Syncer, Threads, RaiseGuard, context);
     }
 
     public string DirectoryPath { get; }
@@ -109,17 +109,30 @@ internal sealed class LogDirectory
     {
         IDisk disk = _context.Disk;
         disk.EnsureDirectory(DirectoryPath);
-        _lock = disk.TryLock(Path.Combine(DirectoryPath, LockFile))
-            ?? throw new DirectoryInUseException($"Another process uses the log directory {DirectoryPath}: its {LockFile} file is locked.");
-        IgnoresCase = disk.FileExists(Path.Combine(DirectoryPath, LockFile.ToUpperInvariant()));
-        Meta = MetaProperties.Read(disk, DirectoryPath);
-        HadCleanShutdown = CleanShutdownFile.Exists(disk, DirectoryPath);
+        Lock();
         if (HadCleanShutdown)
         {
             PreviousBrokerEpoch = CleanShutdownFile.ReadBrokerEpoch(disk, DirectoryPath);
             CleanShutdownFile.Delete(disk, DirectoryPath);
         }
     }
+
+    /// <summary>Locks the directory, and reads what it says about itself.</summary>
+    /// <exception cref="DirectoryInUseException">Another broker uses the directory.</exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    internal void Lock()
+    {
+        IDisk disk = _context.Disk;
+        _lock = disk.TryLock(Path.Combine(DirectoryPath, LockFile))
+            ?? throw new DirectoryInUseException($"Another process uses the log directory {DirectoryPath}: its {LockFile} file is locked.");
+        IgnoresCase = disk.FileExists(Path.Combine(DirectoryPath, LockFile.ToUpperInvariant()));
+        Meta = MetaProperties.Read(disk, DirectoryPath);
+        HadCleanShutdown = CleanShutdownFile.Exists(disk, DirectoryPath);
+    }
+
+    /// <summary>Lets other software open the directory again. The journal's files must be gone.</summary>
+    /// <exception cref="IOException">The disk failed or is full.</exception>
+    internal void LowerGuard() => Room.WithReserve(() => JournalGuard.Lower(_context.Disk, Syncer, DirectoryPath));
 
     /// <summary>
     /// Syncs for a thread that serves other directories too, such as the metadata loop. If that takes long, it goes on in the
@@ -148,4 +161,6 @@ internal sealed class LogDirectory
         _lock?.Dispose();
         _lock = null;
     }
+
+    private void RaiseGuard() => JournalGuard.Raise(_context.Disk, Syncer, DirectoryPath);
 }

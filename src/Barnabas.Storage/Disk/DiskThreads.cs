@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Barnabas.Threading;
 
 namespace Barnabas.Storage.Disk;
@@ -14,8 +15,19 @@ internal sealed class DiskThreads(Threads threads, string name, Func<int> limit)
     /// <exception cref="AggregateException">The work failed for some of the items.</exception>
     public void ForEach<T>(IEnumerable<T> items, int atOnce, Action<T> work) => threads.ForEach(items, atOnce, work);
 
-    /// <inheritdoc cref="Threads.Share{T}(Task{T})"/>
-    public Task<T> Share<T>(Task<T> task) => threads.Share(task);
+    /// <summary>Like <see cref="ForEach"/>, but throws a failure of the disk as what it is.</summary>
+    /// <exception cref="IOException">The work failed for some of the items.</exception>
+    public void ForEachOnDisk<T>(IEnumerable<T> items, int atOnce, Action<T> work)
+    {
+        try
+        {
+            threads.ForEach(items, atOnce, work);
+        }
+        catch (AggregateException failures) when (failures.InnerExceptions.All(static failure => failure is IOException))
+        {
+            ExceptionDispatchInfo.Throw(failures.InnerExceptions[0]);
+        }
+    }
 
     /// <summary>Runs work on one of the threads. The work must catch its exceptions.</summary>
     public void Post(Action work) => _post(work);

@@ -18,6 +18,9 @@ internal sealed class LogSyncer(IDisk disk, string directory)
     /// <summary>Called for each sync that the file system does not offer. Names are then as durable as it makes them.</summary>
     public Action<SyncUnsupportedException>? OnUnsupported { get; init; }
 
+    /// <summary>Learns how long each sync takes.</summary>
+    public SyncWidth? Width { get; init; }
+
     /// <summary>Returns a syncer for a file that belongs to no loaded log directory.</summary>
     public static LogSyncer Beside(IDisk disk, string path) => new(disk, Path.GetDirectoryName(path)!);
 
@@ -100,6 +103,7 @@ internal sealed class LogSyncer(IDisk disk, string directory)
     private void Run(string path, Action sync)
     {
         ThrowIfFailed(path);
+        SyncWidth.Sync timed = Width?.Begin() ?? default;
         try
         {
             sync();
@@ -112,6 +116,10 @@ internal sealed class LogSyncer(IDisk disk, string directory)
         {
             _failure = failure as SyncFailedException ?? new(path, failure.Message, failure);
             throw _failure;
+        }
+        finally
+        {
+            Width?.End(timed);
         }
     }
 }

@@ -152,6 +152,9 @@ internal sealed class LeaderEpochCache
     /// <summary>Returns the epochs of the records below <paramref name="endOffset"/>, or null if the file already has them.</summary>
     internal EpochEntry[]? Unsaved(long endOffset) => Below(endOffset) is var entries && entries.SequenceEqual(_saved) ? null : entries.ToArray();
 
+    /// <summary>Whether the file lacks at most the latest epochs, which a start can read from the batches.</summary>
+    internal bool ContinueSaved(long endOffset) => Below(endOffset).StartsWith(_saved);
+
     /// <summary>Writes and syncs the next file, which needs no lock. Returns the step that puts it in place; a sync of the directory makes that durable.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     internal Action Prepare(EpochEntry[] entries, LogSyncer syncer)

@@ -7,44 +7,72 @@ using Barnabas.Threading;
 namespace Barnabas.Storage.Journaling;
 
 /// <summary>
-/// Makes the small flushes of many logs in one directory durable with one write and one sync: see docs/design/journal.md.
-/// One round runs at a time, on the directory's flush threads. Any flush that a round cannot serve syncs its own log.
-/// Thread-safe.
+/// Makes the small flushes of all logs in one directory durable with one write and one sync: see docs/design/journal.md.
+/// Rounds are written one at a time, may overlap in their syncs, and end in order. Any flush that a round cannot serve
+/// syncs its own log. Thread-safe.
 /// </summary>
-internal sealed class Journal(string directory, LogSyncer syncer, SyncThreads threads, StorageContext context)
+internal sealed class Journal
 {
-    private readonly JournalOptions _options = context.Journal;
-    private readonly JournalFiles _files = new(directory, syncer, threads.Background, context);
-    private readonly JournalDemand _demand = new(context.Journal);
-    private readonly WritePace _pace = context.Watch.Of(directory).FlushPace;
+    private readonly string _directory;
+    private readonly StorageContext _context;
+    private readonly JournalOptions _options;
+    private readonly DiskThreads _threads;
+    private readonly JournalFiles _files;
+    private readonly WritePace _pace;
+    private readonly Action _run;
 
-    /// <summary>Guards the demand, the queue and <see cref="_isRunning"/>.</summary>
+    /// <summary>Guards the two queues, the overlap and <see cref="_isWriting"/>.</summary>
     private readonly Lock _gate = new();
     private readonly Queue<Flush> _queue = new();
+    private readonly Queue<Round> _running = new();
+    private readonly RoundOverlap _overlap;
 
-    /// <summary>Held during a round, and taken before the append lock of a log.</summary>
+    /// <summary>Whether a round has been started and has not been written yet.</summary>
+    private bool _isWriting;
+
+    /// <summary>Held while a round is filled and written, and taken before the append lock of a log.</summary>
     private readonly Lock _writing = new();
-    private JournalRound? _round;
-    private bool _isRunning;
+    private JournalRound? _buffer;
     private bool _isClosed;
 
-    /// <summary>Counts a small flush. Returns whether such flushes should go through the journal now.</summary>
-    public bool Admits(IJournaledLog log)
+    /// <summary>Held while rounds end, and taken before the append lock of a log.</summary>
+    private readonly Lock _ending = new();
+
+    /// <param name="directory">Path of the log directory.</param>
+    /// <param name="syncer">The syncer of that directory.</param>
+    /// <param name="threads">The threads of that directory.</param>
+    /// <param name="raiseGuard">Makes other software refuse the directory. Called before the first file is created.</param>
+    /// <param name="context">The storage's services.</param>
+    public Journal(string directory, LogSyncer syncer, SyncThreads threads, Action raiseGuard, StorageContext context)
     {
-        long uptime = context.Uptime;
-        lock (_gate)
-        {
-            _demand.Count(log, uptime);
-            return _demand.IsHighAt(uptime) && _files.HasReady;
-        }
+        _directory = directory;
+        _context = context;
+        _options = context.Journal;
+        _threads = threads.Rounds;
+        _files = new JournalFiles(directory, syncer, threads, raiseGuard, context);
+        _pace = context.Watch.Of(directory).FlushPace;
+        _overlap = new RoundOverlap(_options.MinOverlap);
+        _run = Run;
     }
 
+    /// <summary>Whether the directory has a journal, so that its logs should prepare for using it.</summary>
+    public bool IsOn => _options.IsOn && _files.Exist;
+
+    /// <summary>Whether small flushes should be queued now.</summary>
+    public bool HasRoom => _options.IsOn && _files.HaveRoom;
+
+    /// <inheritdoc cref="JournalFiles.HaveEntriesOf"/>
+    public bool HasEntriesOf(Guid id) => _files.HaveEntriesOf(id);
+
+    /// <inheritdoc cref="JournalFiles.EraseSoon"/>
+    public void EraseSoon() => _files.EraseSoon();
+
     /// <summary>Completes a flush with the next round, or else by the log's own syncs. Never waits.</summary>
-    public void Add(IJournaledLog log, TaskCompletionSource<ErrorCode> done)
+    public void Add(IJournaledLog log, SharedFlush flush)
     {
         lock (_gate)
         {
-            _queue.Enqueue(new Flush(log, done));
+            _queue.Enqueue(new Flush(log, flush));
         }
 
         if (!FlushGathering.TryDefer(this))
@@ -53,54 +81,50 @@ internal sealed class Journal(string directory, LogSyncer syncer, SyncThreads th
         }
     }
 
-    /// <summary>Does nothing if no flush is queued, or if a round is running, which starts the next itself.</summary>
+    /// <summary>Does nothing if no flush is queued, or if a running round will start the next.</summary>
     public void StartRound()
     {
         lock (_gate)
         {
-            if (_isRunning || _queue.Count == 0)
+            if (_isWriting || _queue.Count == 0 || _running.Count >= _overlap.Limit)
             {
                 return;
             }
 
-            _isRunning = true;
+            _isWriting = true;
         }
 
-        threads.Flushes.Post(Run);
+        _threads.Post(_run);
     }
 
-    /// <summary>Has the files created or deleted as the demand changes, and repeats work that has failed. Call it about once a second.</summary>
+    /// <summary>
+    /// Has the files created and old records erased, and repeats work that has failed. Call it once the last run's journal
+    /// is gone, and then about once a second.
+    /// </summary>
     public void Tend()
     {
-        // A thread that gathers flushes may hang on another disk, and other requests share those flushes.
-        StartRound();
-
-        long uptime = context.Uptime;
-        bool isHigh, isOver;
-        lock (_gate)
+        if (_options.IsOn)
         {
-            (isHigh, isOver) = (_demand.IsHighAt(uptime), _demand.IsOverAt(uptime));
+            // A thread that gathers flushes may hang on another disk, and other requests share those flushes.
+            StartRound();
+            _files.Tend();
         }
-
-        if (isOver && _files.HasReady)
-        {
-            lock (_writing)
-            {
-                _files.GiveUp();
-            }
-        }
-
-        _files.Tend(isHigh);
     }
 
     /// <summary>Waits for the work in progress, and closes the files without writing anything, as a crash would.</summary>
     public void Close()
     {
+        Round[] running;
         lock (_writing)
         {
             _isClosed = true;
+            lock (_gate)
+            {
+                running = [.. _running];
+            }
         }
 
+        Array.ForEach(running, static round => round.UsingFile.EnterScope().Dispose());
         _files.Close();
     }
 
@@ -112,55 +136,86 @@ internal sealed class Journal(string directory, LogSyncer syncer, SyncThreads th
         _files.Delete();
     }
 
-    /// <summary>The callers continue on this thread, so the next round begins on another one first.</summary>
     private void Run()
     {
-        List<Flush> flushes = [];
-        lock (_writing)
+        var round = new Round();
+        Try(round, static (journal, _) => journal._files.AwaitFirst());
+        lock (round.UsingFile)
         {
-            try
+            lock (_writing)
             {
-                Serve(flushes);
+                Try(round, static (journal, round) => journal.Write(round));
+                lock (_gate)
+                {
+                    round.HasOverlapped = _running.Count > 0;
+                    _running.Enqueue(round);
+                    _isWriting = false;
+                }
             }
-            catch (Exception failure)
-            {
-                // The flushes go on without the journal.
-                StorageLog.TaskFailed(context.Logger, failure, $"A round of the journal of {directory}");
-            }
+
+            StartRound();
+            round.Refused.ForEach(static flush => flush.Log.FlushAlone(flush.Callers));
+            Try(round, static (journal, round) => journal.Sync(round));
         }
 
-        lock (_gate)
-        {
-            _isRunning = false;
-        }
+        List<Round> ended = EndInOrder(round);
 
+        // The callers continue on this thread, so the next round begins on another one first.
         StartRound();
-        foreach (Flush flush in flushes.Where(static flush => !flush.IsDurable))
-        {
-            flush.Log.FlushAlone(flush.Done);
-        }
-
         using var handOvers = HandOvers.Postpone();
-        foreach (Flush flush in flushes.Where(static flush => flush.IsDurable))
+        ended.ForEach(Complete);
+    }
+
+    /// <summary>After any failure, the round's flushes go on without the journal.</summary>
+    private void Try(Round round, Action<Journal, Round> step)
+    {
+        try
         {
-            flush.Done.SetResult(ErrorCode.None);
+            step(this, round);
+        }
+        catch (Exception failure)
+        {
+            round.HasFailed = true;
+            if (round.File is { } file)
+            {
+                _files.OnWritten(file, takesMore: false);
+            }
+
+            if (failure is IOException ofDisk)
+            {
+                // On a file system that copies on write, even an overwrite can lack room.
+                _files.Report(ofDisk);
+            }
+            else
+            {
+                StorageLog.TaskFailed(_context.Logger, failure, $"A round of the journal of {_directory}");
+            }
         }
     }
 
-    private void Serve(List<Flush> flushes)
+    private void Write(Round round)
     {
-        JournalRound round = _round ??= new JournalRound(_options.BlockBytes);
-        round.Clear();
-        while (round.HasRoomFor(_options.MaxEntryBytes, _options.FileBytes) && Next() is { } flush)
+        JournalRound buffer = _buffer ??= new JournalRound(_options.BlockBytes);
+        buffer.Clear();
+        JournalFile? file = round.File = _isClosed ? null : _files.BeginRound();
+        while ((file is null || buffer.HasRoomFor(_options.MaxEntryBytes, file.FreeBytes)) && Next() is { } flush)
         {
-            flushes.Add(flush);
-            flush.Log.BeginFlush(flush.Done);
-            flush.Mark = _isClosed ? null : flush.Log.CopyTo(round);
+            round.Flushes.Add(flush);
+            flush.Log.BeginFlush(flush.Callers);
+            flush.Copy = file is null ? null : flush.Log.CopyTo(buffer, file);
+            if (flush.Copy is null)
+            {
+                round.Flushes.RemoveAt(round.Flushes.Count - 1);
+                round.Refused.Add(flush);
+            }
         }
 
-        if (round.IsEmpty || TryWrite(round, flushes))
+        if (file is not null && !buffer.IsEmpty)
         {
-            flushes.ForEach(static flush => flush.IsDurable = flush.Mark is { } mark && flush.Log.TryAdvanceTo(mark));
+            round.Handle = file.Write(buffer);
+            round.End = file.UsedBytes;
+            buffer.Clear();
+            _files.OnWritten(file, takesMore: buffer.HasRoomFor(_options.MaxEntryBytes, file.FreeBytes));
         }
     }
 
@@ -172,30 +227,18 @@ internal sealed class Journal(string directory, LogSyncer syncer, SyncThreads th
         }
     }
 
-    private bool TryWrite(JournalRound round, List<Flush> flushes)
+    private void Sync(Round round)
     {
-        if (_files.For(round) is not { } file)
+        if (round.Handle is not { } handle)
         {
-            return false;
-        }
-
-        foreach (Flush flush in flushes.Where(static flush => flush.Mark is not null))
-        {
-            file.Logs.TryAdd(flush.Log, true);
+            return;
         }
 
         long began = _pace.Begin();
         try
         {
-            file.Append(round);
-            return true;
-        }
-        catch (IOException failure)
-        {
-            // On a file system that copies on write, even an overwrite can lack room.
-            _files.Report(failure);
-            _files.Retire();
-            return false;
+            round.File!.Sync(handle);
+            round.SyncTime = _context.Time.GetElapsedTime(began);
         }
         finally
         {
@@ -203,14 +246,123 @@ internal sealed class Journal(string directory, LogSyncer syncer, SyncThreads th
         }
     }
 
-    private sealed class Flush(IJournaledLog log, TaskCompletionSource<ErrorCode> done)
+    /// <summary>Returns the rounds that no longer wait for an earlier one, which may include later rounds.</summary>
+    private List<Round> EndInOrder(Round synced)
+    {
+        List<Round> ended = [];
+        lock (_ending)
+        {
+            synced.IsSynced = true;
+            while (TakeSynced() is { } round)
+            {
+                Advance(round);
+                ended.Add(round);
+            }
+        }
+
+        return ended;
+    }
+
+    private Round? TakeSynced()
+    {
+        lock (_gate)
+        {
+            if (!_running.TryPeek(out Round? round) || !round.IsSynced)
+            {
+                return null;
+            }
+
+            _running.Dequeue();
+            if (round.HasFailed)
+            {
+                // A later round of that file must not say that this one is durable.
+                foreach (Round later in _running)
+                {
+                    later.HasFailed = true;
+                }
+            }
+            else if (round.SyncTime is { } syncTime)
+            {
+                _overlap.OnRound(syncTime, round.HasOverlapped);
+            }
+
+            return round;
+        }
+    }
+
+    private void Advance(Round round)
+    {
+        if (round.File is not { } file)
+        {
+            return;
+        }
+
+        if (!round.HasFailed)
+        {
+            if (round.Handle is not null)
+            {
+                file.OnDurable(round.End);
+            }
+
+            foreach (Flush flush in round.Flushes)
+            {
+                flush.IsDurable = flush.Copy is { } copy && flush.Log.TryAdvance(copy);
+            }
+        }
+
+        _files.EndRound(file);
+    }
+
+    private static void Complete(Round round)
+    {
+        foreach (Flush flush in round.Flushes)
+        {
+            if (flush.IsDurable)
+            {
+                flush.Callers.Complete(ErrorCode.None);
+            }
+            else
+            {
+                flush.Log.FlushAlone(flush.Callers);
+            }
+        }
+    }
+
+    private sealed class Flush(IJournaledLog log, SharedFlush callers)
     {
         public IJournaledLog Log => log;
 
-        public TaskCompletionSource<ErrorCode> Done => done;
+        public SharedFlush Callers => callers;
 
-        public JournalMark? Mark { get; set; }
+        public JournalCopy? Copy { get; set; }
 
         public bool IsDurable { get; set; }
+    }
+
+    private sealed class Round
+    {
+        /// <summary>Held from before the write until after the sync.</summary>
+        public Lock UsingFile { get; } = new();
+
+        public List<Flush> Flushes { get; } = [];
+
+        /// <summary>The flushes that the journal cannot serve. They need not wait for this round.</summary>
+        public List<Flush> Refused { get; } = [];
+
+        public JournalFile? File { get; set; }
+
+        /// <summary>Null if nothing was written.</summary>
+        public IDiskFile? Handle { get; set; }
+
+        /// <summary>The position in the file after this round.</summary>
+        public int End { get; set; }
+
+        public bool HasOverlapped { get; set; }
+
+        public TimeSpan? SyncTime { get; set; }
+
+        public bool HasFailed { get; set; }
+
+        public bool IsSynced { get; set; }
     }
 }

@@ -5,90 +5,164 @@ using Barnabas.Storage.Disk;
 namespace Barnabas.Storage.Journaling;
 
 /// <summary>
-/// The two files of a journal. Rounds fill one, while the background syncs the logs that have entries in the other, and
-/// then empties that file. No round waits for this work. Thread-safe.
+/// The two files of a journal. Rounds fill one, while the upkeep syncs the logs that have entries in the other, and then
+/// empties that file. Only the first round after a start can wait for the upkeep. Thread-safe.
 /// </summary>
-internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Action> background, StorageContext context)
+/// <param name="directory">Path of the log directory.</param>
+/// <param name="syncer">The syncer of that directory.</param>
+/// <param name="threads">The threads of that directory.</param>
+/// <param name="raiseGuard">Makes other software refuse the directory.</param>
+/// <param name="context">The storage's services.</param>
+internal sealed class JournalFiles(
+    string directory, LogSyncer syncer, SyncThreads threads, Action raiseGuard, StorageContext context)
 {
     private const int FileCount = 2;
 
-    /// <summary>The logs of a full file are synced while this share of the other file fills. The rest is for delays.</summary>
-    private const double PacedFill = 0.5;
+    /// <summary>Erasing begins at this age. Syncing the logs of both files and writing the zeros must end within ten minutes.</summary>
+    private const long MaxAgeMs = 5 * 60_000;
 
-    /// <summary>Held during the work in the background, and taken before the locks of a log.</summary>
+    private readonly JournalSizing _sizing = new(directory, context);
+    private readonly OnceAMinute _warnings = new(context.Time);
+
+    /// <summary>Held during the upkeep, and taken before the locks of a log.</summary>
     private readonly Lock _working = new();
 
-    /// <summary>Guards the two queues, and is never held during a call to the disk.</summary>
+    /// <summary>Guards the lists and the running rounds, and is never held during a call to the disk.</summary>
     private readonly Lock _gate = new();
-    private readonly Queue<JournalFile> _ready = new();
-    private readonly Queue<JournalFile> _full = new();
-    private readonly OnceAMinute _warnings = new(context.Time);
-    private volatile bool _hasReady;
-    private volatile bool _isWanted;
+
+    /// <summary>The first file takes the rounds. Any others are unused.</summary>
+    private readonly List<JournalFile> _ready = [];
+    private readonly List<FullFile> _full = [];
+
+    /// <summary>The file of each round that has not ended.</summary>
+    private readonly List<JournalFile> _busy = [];
+    private volatile JournalFile? _current;
+    private volatile bool _hasTriedToCreate;
+    private volatile bool _isGuarded;
     private volatile bool _isClosed;
     private int _isPosted;
 
-    /// <summary>How many logs the full file had when it became full.</summary>
-    private int _logsOfFull;
+    /// <summary>When the current file began to take rounds, or was last measured.</summary>
+    private long _currentSince;
+    private bool _isCurrentMeasured;
 
-    /// <summary>How many of those logs are not due for their sync yet.</summary>
-    private volatile int _notDue;
+    /// <summary>Whether the directory has a journal, or is about to get its first files.</summary>
+    public bool Exist => (_isGuarded || !_hasTriedToCreate) && !_isClosed;
 
-    /// <summary>Whether a file takes rounds.</summary>
-    public bool HasReady => _hasReady && !_isClosed;
+    /// <summary>Whether a round would probably find a file.</summary>
+    public bool HaveRoom => (_current is not null || !_hasTriedToCreate) && !_isClosed;
 
-    private int Count
+    /// <summary>Returns when the first files have been created, or that has failed. Waiting is quicker than syncing each log.</summary>
+    public void AwaitFirst()
     {
-        get
+        if (!_hasTriedToCreate)
         {
-            lock (_gate)
+            Work();
+        }
+    }
+
+    /// <summary>Returns the file for a round, or null if none has room. <see cref="EndRound"/> must follow.</summary>
+    public JournalFile? BeginRound()
+    {
+        lock (_gate)
+        {
+            if (_current is { } file)
             {
-                return _ready.Count + _full.Count;
+                _busy.Add(file);
             }
+
+            return _current;
         }
     }
 
-    /// <summary>Returns the file for a round, or null if none has room. For one thread at a time.</summary>
-    public JournalFile? For(JournalRound round)
+    /// <summary>Called when a round has been written, or has failed.</summary>
+    /// <param name="file">The round's file.</param>
+    /// <param name="takesMore">False if the file has no room for another round, or has failed.</param>
+    public void OnWritten(JournalFile file, bool takesMore)
     {
-        JournalFile? file;
-        while ((file = FirstOf(_ready)) is not null && !file.HasRoomFor(round))
+        bool hasWork = false;
+        lock (_gate)
         {
-            Retire();
+            if (file == _current && !_isCurrentMeasured && file.UsedBytes >= file.Size / 2)
+            {
+                _isCurrentMeasured = true;
+                _sizing.Measure(file);
+                hasWork = !_sizing.Suits(file);
+            }
+
+            if (!takesMore)
+            {
+                Retire(file);
+            }
+
+            hasWork |= _full is [var oldest, ..] && oldest.HasMoreDue(_current);
         }
 
-        if (file is not null)
+        if (hasWork)
         {
-            Pace(file.FillWith(round));
+            Post();
         }
-
-        return file;
     }
 
-    /// <summary>Gives the file that <see cref="For"/> has returned to the background.</summary>
-    public void Retire()
+    public void EndRound(JournalFile file)
     {
-        _logsOfFull = FirstOf(_ready)!.Logs.Count;
-        _notDue = FirstOf(_full) is null && Count == FileCount ? _logsOfFull : 0;
-        Pass(_ready, _full);
-        Post();
-    }
-
-    /// <summary>Has the files deleted when no log needs them. No round may be running.</summary>
-    public void GiveUp()
-    {
-        _isWanted = false;
-        while (FirstOf(_ready) is not null)
+        bool isLastOfFull;
+        lock (_gate)
         {
-            Retire();
+            _busy.Remove(file);
+            isLastOfFull = file != _current && !_busy.Contains(file);
+        }
+
+        if (isLastOfFull)
+        {
+            Post();
         }
     }
 
-    /// <summary>Creates the files that are missing, and repeats work that has failed, in the background.</summary>
-    public void Tend(bool isNeeded)
+    /// <summary>Whether a start after a crash might find entries with the id of a note.</summary>
+    public bool HaveEntriesOf(Guid id) => Array.Exists(All(), file => file.HasEntriesOf(id));
+
+    /// <summary>Has all records erased soon, as if they had reached their age.</summary>
+    public void EraseSoon()
     {
-        _isWanted |= isNeeded;
-        if ((isNeeded && Count < FileCount) || FirstOf(_full) is not null)
+        foreach (JournalFile file in All())
+        {
+            file.MustErase |= file.DirtySince is not null;
+        }
+
+        Tend();
+    }
+
+    /// <summary>Has missing files created and old records erased, and repeats work that has failed. Never waits.</summary>
+    public void Tend()
+    {
+        long oldest = context.Uptime - MaxAgeMs;
+        bool hasWork;
+        lock (_gate)
+        {
+            foreach (JournalFile file in All())
+            {
+                file.MustErase |= file.DirtySince <= oldest;
+            }
+
+            if (_current is { } current && _currentSince <= oldest && !_busy.Contains(current))
+            {
+                // A file that is too large has to give way, even if it is empty.
+                _currentSince = context.Uptime;
+                _sizing.Measure(current);
+                current.MustErase |= !_sizing.Suits(current);
+            }
+
+            // The unused file goes first, and only one at a time, so that the rounds always have a file.
+            if (_full.Count == 0 && _ready.FindLast(static file => file.MustErase) is { } expired)
+            {
+                Retire(expired);
+            }
+
+            hasWork = _full.Count > 0 || _ready.Count != FileCount || !_sizing.Suits(_ready[^1]);
+        }
+
+        if (hasWork)
         {
             Post();
         }
@@ -107,7 +181,7 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
         }
     }
 
-    /// <summary>Waits for the work in the background, and closes the files. No round may be running, or begin later.</summary>
+    /// <summary>Waits for the upkeep, and closes the files. No round may be running, or begin later.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -117,38 +191,45 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
         }
     }
 
-    /// <summary>Deletes the closed files that no log needs.</summary>
+    /// <summary>Syncs the logs that still depend on the closed files, and deletes those files.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void Delete()
     {
-        foreach (JournalFile file in All().Where(static file => TrySyncLogs(file, static () => true)))
+        foreach (JournalFile file in All())
         {
+            if (!new FullFile(file, context).TrySyncDue(next: null, context.MaxSyncsAtOnce, static () => true))
+            {
+                throw new IOException($"{file.Path} is kept, because a log with entries in that file could not be synced.");
+            }
+
             file.Delete();
         }
     }
 
-    /// <summary>A log that fails does not hold up the others, and only that log is tried again.</summary>
-    private static bool TrySyncLogs(JournalFile file, Func<bool> isWanted)
+    /// <summary>Gives a file to the upkeep, unless that has it already. Called under the gate.</summary>
+    private void Retire(JournalFile file)
     {
-        for (int i = file.Logs.Count - 1; i >= 0 && isWanted(); i--)
+        if (_ready.Remove(file))
         {
-            if (file.Logs.GetAt(i).Key.TrySyncSegments())
-            {
-                file.Logs.RemoveAt(i);
-            }
+            _full.Add(new FullFile(file, context));
+            OnReadyChanged();
         }
-
-        return file.Logs.Count == 0;
     }
 
-    /// <summary>Makes syncs due as the rounds advance. All at once, the syncs would take the disk from the rounds.</summary>
-    private void Pace(double fill)
+    /// <summary>Called under the gate.</summary>
+    private void AddReady(JournalFile file)
     {
-        int notDue = (int)(_logsOfFull * Math.Max(1 - (fill / PacedFill), 0));
-        if (notDue < _notDue)
+        _ready.Add(file);
+        OnReadyChanged();
+    }
+
+    private void OnReadyChanged()
+    {
+        if (_ready.FirstOrDefault() != _current)
         {
-            _notDue = notDue;
-            Post();
+            _current = _ready.FirstOrDefault();
+            _currentSince = context.Uptime;
+            _isCurrentMeasured = false;
         }
     }
 
@@ -156,7 +237,11 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
     {
         if (!_isClosed && Interlocked.Exchange(ref _isPosted, 1) == 0)
         {
-            background(() => context.Try($"Preparing the journal of {directory}", Work));
+            threads.JournalUpkeep(() => context.Try($"Preparing the journal of {directory}", () =>
+            {
+                Volatile.Write(ref _isPosted, 0);
+                Work();
+            }));
         }
     }
 
@@ -164,46 +249,86 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
     {
         lock (_working)
         {
-            Volatile.Write(ref _isPosted, 0);
             try
             {
-                while (!_isClosed && FirstOf(_full) is { } file && TrySyncLogs(file, () => !_isClosed && file.Logs.Count > _notDue))
+                bool hasRenewed;
+                do
                 {
-                    Recycle(file);
+                    hasRenewed = TryRenewOldest();
+                    CreateMissing();
+                    ReplaceUnsuited(hasRenewed);
                 }
-
-                for (int missing = FileCount - Count; missing > 0 && _isWanted && !_isClosed && HasSpace(); missing--)
-                {
-                    Create();
-                }
+                while (hasRenewed);
             }
             catch (IOException failure)
             {
                 Report(failure);
             }
+            finally
+            {
+                _hasTriedToCreate = true;
+            }
         }
     }
 
-    private void Recycle(JournalFile file)
+    private bool TryRenewOldest()
     {
-        if (_isWanted)
+        int atOnce = threads.Width?.ForBackground ?? 1;
+        if (_isClosed || OldestFull() is not { } full || !full.TrySyncDue(_current, atOnce, () => !_isClosed))
         {
-            file.Renew(context.NewJournalId());
-            Pass(_full, _ready);
+            return false;
         }
-        else
+
+        IJournaledLog[] logs = full.File.Logs;
+        full.File.Renew();
+        lock (_gate)
         {
-            file.Delete();
-            Pass(_full, to: null);
+            _full.Remove(full);
+            AddReady(full.File);
+        }
+
+        Array.ForEach(logs, static log => log.OnEntriesDropped());
+        return true;
+    }
+
+    private void CreateMissing()
+    {
+        while (!_isClosed && All().Length < FileCount && _sizing.ForNewFile() is { } size)
+        {
+            if (!_isGuarded)
+            {
+                raiseGuard();
+                _isGuarded = true;
+            }
+
+            Create(size);
         }
     }
 
-    /// <summary>The logs need the last free space more than the journal does.</summary>
-    private bool HasSpace() => context.Disk.CanSpare(directory, (long)FreeSpace.ReserveFactor * context.Journal.FileBytes);
-
-    private void Create()
+    /// <summary>The old file stays until the new one exists, because the rounds may need it meanwhile.</summary>
+    /// <param name="hasRenewed">Whether a file has just been emptied. Under heavy load, that file takes rounds at once.</param>
+    private void ReplaceUnsuited(bool hasRenewed)
     {
-        var file = new JournalFile(context.Disk, syncer, directory, context.NewJournalId(), context.Journal.FileBytes);
+        JournalFile? last;
+        lock (_gate)
+        {
+            last = _ready.Count > 1 || hasRenewed ? _ready.LastOrDefault() : null;
+        }
+
+        if (!_isClosed && last is not null && All().Length == FileCount && _sizing.ForReplacing(last) is { } size)
+        {
+            Create(size);
+        }
+
+        while (!_isClosed && TakeSurplus() is { } surplus)
+        {
+            Delete(surplus);
+        }
+    }
+
+    private void Create(int size)
+    {
+        var file = new JournalFile(directory, size, syncer, context);
         bool isCreated = false;
         try
         {
@@ -221,27 +346,49 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
         {
             lock (_gate)
             {
-                _ready.Enqueue(file);
-                _hasReady = true;
+                AddReady(file);
             }
         }
     }
 
-    private void Pass(Queue<JournalFile> from, Queue<JournalFile>? to)
+    /// <summary>A file that cannot be deleted now may have records, so it must not be forgotten.</summary>
+    private void Delete(JournalFile surplus)
     {
-        lock (_gate)
+        try
         {
-            JournalFile file = from.Dequeue();
-            to?.Enqueue(file);
-            _hasReady = _ready.Count > 0;
+            surplus.Delete();
+        }
+        catch (IOException)
+        {
+            lock (_gate)
+            {
+                AddReady(surplus);
+            }
+
+            throw;
         }
     }
 
-    private JournalFile? FirstOf(Queue<JournalFile> queue)
+    private FullFile? OldestFull()
     {
         lock (_gate)
         {
-            return queue.TryPeek(out JournalFile? file) ? file : null;
+            return _full is [var oldest, ..] && !_busy.Contains(oldest.File) ? oldest : null;
+        }
+    }
+
+    /// <summary>Takes an unused file if there are too many files, and prefers one whose size does not suit.</summary>
+    private JournalFile? TakeSurplus()
+    {
+        lock (_gate)
+        {
+            if (_ready.Count + _full.Count <= FileCount)
+            {
+                return null;
+            }
+
+            JournalFile? surplus = _ready.Skip(1).FirstOrDefault(file => !_sizing.Suits(file)) ?? _ready.ElementAtOrDefault(FileCount);
+            return surplus is not null && _ready.Remove(surplus) ? surplus : null;
         }
     }
 
@@ -249,7 +396,7 @@ internal sealed class JournalFiles(string directory, LogSyncer syncer, Action<Ac
     {
         lock (_gate)
         {
-            return [.. _full, .. _ready];
+            return [.. _full.Select(static full => full.File), .. _ready];
         }
     }
 }

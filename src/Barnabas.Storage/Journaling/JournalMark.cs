@@ -7,4 +7,8 @@ namespace Barnabas.Storage.Journaling;
 /// <param name="Bytes">The size of that segment.</param>
 /// <param name="End">The log end offset.</param>
 /// <param name="Truncations">How often the log had been cut. After another cut, the mark means nothing.</param>
-internal sealed record JournalMark(LogSegment Segment, int Bytes, long End, int Truncations);
+internal sealed record JournalMark(LogSegment Segment, int Bytes, long End, int Truncations)
+{
+    /// <summary>Whether another mark is in the same segment, without a cut between the two.</summary>
+    public bool IsContinuedBy(JournalMark other) => Segment == other.Segment && Truncations == other.Truncations;
+}

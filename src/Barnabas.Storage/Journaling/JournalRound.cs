@@ -6,15 +6,19 @@ namespace Barnabas.Storage.Journaling;
 
 /// <summary>
 /// The buffer and the format of one write to a journal file: see docs/design/journal.md. A round is a checksum, a length,
-/// and entries. An entry is the id of a segment's note, a position in that segment, a length, and bytes. For one thread.
+/// the position below which its file was durable, and entries. An entry is the id of a segment's note, a position in that
+/// segment, a length, and bytes. For one thread.
 /// </summary>
-internal sealed class JournalRound(int blockBytes)
+/// <param name="blockBytes">A round takes whole blocks of this size.</param>
+/// <param name="isOfFormat10">For reading the rounds of release 0.10.0, which lack the durable position.</param>
+internal sealed class JournalRound(int blockBytes, bool isOfFormat10 = false)
 {
     /// <summary>Part of the format: a reader takes a longer round for a torn one.</summary>
-    private const int MaxBytes = 1 << 20;
+    private const int MaxBytes = 4 << 20;
 
     private const int LengthAt = 8;
-    private const int HeaderBytes = 12;
+    private const int DurableAt = 12;
+    private const int HeaderBytes = 16;
     private const int IdBytes = 16;
     private const int EntryHeaderBytes = IdBytes + 8;
 
@@ -22,6 +26,11 @@ internal sealed class JournalRound(int blockBytes)
     private int _length = HeaderBytes;
 
     public bool IsEmpty => _length == HeaderBytes;
+
+    /// <summary>For a round that has been read: all rounds below this position were durable when this one was written.</summary>
+    public int DurableBelow { get; private set; }
+
+    private int EntriesAt => isOfFormat10 ? DurableAt : HeaderBytes;
 
     /// <summary>The size in the file, in whole blocks.</summary>
     public int Size => Padded(_length);
@@ -50,10 +59,11 @@ internal sealed class JournalRound(int blockBytes)
     }
 
     /// <summary>Returns the blocks to write. They are valid only at this position of the file with this id.</summary>
-    public ReadOnlySpan<byte> Seal(Guid fileId, int position)
+    public ReadOnlySpan<byte> Seal(Guid fileId, int position, int durableBelow)
     {
         _buffer.AsSpan(_length..Size).Clear();
         BinaryPrimitives.WriteInt32BigEndian(_buffer.AsSpan(LengthAt), _length);
+        BinaryPrimitives.WriteInt32BigEndian(_buffer.AsSpan(DurableAt), durableBelow);
         BinaryPrimitives.WriteUInt64BigEndian(_buffer, Checksum(fileId, position));
         return _buffer.AsSpan(0, Size);
     }
@@ -69,6 +79,8 @@ internal sealed class JournalRound(int blockBytes)
             return false;
         }
 
+        // In format 10, a round was written only when the one before it was durable.
+        DurableBelow = isOfFormat10 ? position : BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(DurableAt));
         Reserve(_length);
         read += _length > read ? file.Read(_buffer.AsSpan(read.._length), position + read) : 0;
         return read >= _length && BinaryPrimitives.ReadUInt64BigEndian(_buffer) == Checksum(fileId, position);
@@ -77,7 +89,7 @@ internal sealed class JournalRound(int blockBytes)
     /// <summary>The entries of a round that has been read. Their bytes are valid until the next read.</summary>
     public IEnumerable<(Guid Id, int Position, ReadOnlyMemory<byte> Bytes)> Entries()
     {
-        for (int at = HeaderBytes; at < _length;)
+        for (int at = EntriesAt; at < _length;)
         {
             int position = BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(at + IdBytes));
             int length = BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(at + IdBytes + 4));

@@ -19,6 +19,9 @@ internal sealed class LoadedLog
     /// <summary>Whether every file is durable, and still as a clean shutdown left it.</summary>
     public required bool IsAsClosed { get; init; }
 
+    /// <summary>The id in the journal's note of the active segment if the next round can continue that segment, or an empty one.</summary>
+    public required Guid JournalNote { get; init; }
+
     /// <summary>Whether records are missing that had been flushed.</summary>
     public required bool IsDamaged { get; init; }
 

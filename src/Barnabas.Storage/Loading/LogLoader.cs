@@ -91,6 +91,11 @@ internal sealed class LogLoader
         bool isAsClosed = _options.HadCleanShutdown && !_recovery.HasScanned;
         firstUnsealed = Math.Min(firstUnsealed, segments.Count - 1);
         long unsealedEnd = firstUnsealed + 1 < segments.Count ? segments[firstUnsealed + 1].BaseOffset : end;
+        LogNote? continued = firstUnsealed == segments.Count - 1 ? ContinuedNote(isAsClosed, end) : null;
+
+        // The journal has been replayed and deleted, so no entry refers to the other notes.
+        _notes.Remove(note => note.IsOfJournal && note != continued);
+        long flushed = Math.Min(Math.Max(_options.RecoveryPoint, _recovery.ResumedAt), unsealedEnd);
         return new LoadedLog
         {
             Segments = segments,
@@ -98,13 +103,14 @@ internal sealed class LogLoader
                 start,
                 localStart,
                 Sealed: segments[firstUnsealed].BaseOffset,
-                Flushed: isAsClosed ? end : Math.Min(Math.Max(_options.RecoveryPoint, _recovery.ResumedAt), unsealedEnd),
+                Flushed: isAsClosed || continued is not null ? end : flushed,
                 end,
 
                 // If the checkpoint is beyond the end, records were lost, and the whole log counts as dirty.
                 CleanedUpTo: _options.CleanedUpTo > end ? 0 : _options.CleanedUpTo),
             DeletedBelow = deletedBelow,
             IsAsClosed = isAsClosed,
+            JournalNote = continued?.Id ?? Guid.Empty,
             IsDamaged = _recovery.IsDamaged,
             Syncer = _syncer,
             Creation = _isNew && _options.Home is not null ? _syncer.OnNameChanged() : 0,
@@ -116,6 +122,22 @@ internal sealed class LogLoader
             Snapshots = _snapshots,
             Recovery = _recovery.Report(_context.Time.GetElapsedTime(_started)),
         };
+    }
+
+    /// <summary>Returns the journal's note of the active segment if that segment is known to be durable with its names.</summary>
+    private LogNote? ContinuedNote(bool isAsClosed, long end)
+    {
+        long active = _segments[^1].BaseOffset;
+        if (_options.Journal is not { } journal
+            || _notes.Find(note => note.Kind == NoteKind.Journal && note.Offset == active) is not { } note
+            || !journal.TryTake(note, _notes, _directory, _syncer))
+        {
+            return null;
+        }
+
+        bool isUnchanged = _notes.VoidAbove is null && !_recovery.IsDamaged && _epochs.ContinueSaved(end)
+            && _names.Contains(LogFileNames.Of(active, LogFileNames.Log));
+        return isUnchanged && (isAsClosed || journal.HasReplayed(note, _notes, _names, end)) ? note : null;
     }
 
     private string[] CreateDirectory(PartitionLogOptions options)
@@ -214,8 +236,6 @@ internal sealed class LogLoader
             _disk.DeleteFile(Path.Combine(_directory, name));
         }
 
-        // The journal has been replayed and deleted.
-        _notes.Remove(static note => note.Kind == NoteKind.Journal);
         RemoveOutdatedPoints();
         if (_notes.Announcement is { } change)
         {

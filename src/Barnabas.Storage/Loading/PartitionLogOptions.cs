@@ -46,6 +46,9 @@ internal sealed record PartitionLogOptions
     /// <summary>The log directory, with its syncer, checkpoints and space. Null for a log that stands alone, such as the metadata log.</summary>
     internal Directories.LogDirectory? Home { get; init; }
 
+    /// <summary>Null unless the log is loaded with its whole directory, at a start.</summary>
+    internal JournalContinuation? Journal { get; init; }
+
     /// <summary>Makes a write of the load that can wait. A full disk is logged, because it must not keep a broker from serving reads.</summary>
     /// <returns>Whether it was written.</returns>
     internal bool UnlessDiskFull(Action write)

@@ -1,8 +1,8 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Checkpoints;
 using Barnabas.Storage.Disk;
-using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Journaling;
+using Barnabas.Storage.Loading;
 using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Logs;
@@ -16,17 +16,11 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     private const long Nothing = -1;
 
     private readonly SyncThreads _threads = state.Home?.Threads ?? state.Context.NewSyncThreads(state.Context);
-    private readonly WritePace _pace = state.Context.Watch.Of(state.Directory).FlushPace;
-    private readonly Lock _sharing = new();
-    private TaskCompletionSource<ErrorCode>? _shared;
-
-    /// <summary>Null until a caller has waited for a flush.</summary>
-    private volatile JournaledLog? _journaled;
     private long _lastFlush = state.Context.Uptime;
     private int _isPosted;
     private volatile bool _stopped;
 
-    /// <summary>Guarded by the append lock. True at first, because a killed process may have left changes unsynced.</summary>
+    /// <summary>Guarded by the append lock. A killed process may have left changes unsynced, unless the load knows better.</summary>
     private bool _haveNamesChanged = true;
 
     /// <summary>Guarded by the append lock.</summary>
@@ -40,6 +34,11 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
     /// <summary>The log end offset while the files are as a clean shutdown leaves them, or while the log has never had a record. Otherwise below it.</summary>
     private long _closedEnd = isAsClosed || state.LogEndOffset == 0 ? state.LogEndOffset : Nothing;
+
+    /// <summary>Null for a log that stands alone.</summary>
+    public JournaledLog? Journaled { get; private set; }
+
+    public FlushRequests Requests { get; private set; } = null!;
 
     /// <summary>Whether a flush has to come next, to finish a cut or because <c>flush.messages</c> requires it.</summary>
     public bool IsDue => state.Notes.BlockAppends || state.LogEndOffset - state.DurableEnd >= Math.Max(state.Config.FlushMessages, 1);
@@ -63,6 +62,15 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
     /// <summary>Called when a flush has succeeded that had failed before. No lock is held.</summary>
     public Action? OnCaughtUp { get; set; }
+
+    /// <summary>Returns the flusher of a log that has just been loaded.</summary>
+    public static LogFlusher Of(LogState state, LoadedLog loaded)
+    {
+        var flusher = new LogFlusher(state, loaded.IsAsClosed) { _haveNamesChanged = loaded.JournalNote == Guid.Empty };
+        flusher.Journaled = state.Home is { } home ? new JournaledLog(state, flusher, home.Journal, loaded.JournalNote) : null;
+        flusher.Requests = new FlushRequests(state, flusher, flusher._threads.Flushes);
+        return flusher;
+    }
 
     /// <summary>Called under the append lock when files were created, renamed or deleted.</summary>
     public void OnNamesChanged() => _haveNamesChanged = true;
@@ -149,78 +157,23 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// Makes everything appended so far durable, on a thread that may wait for the disk, and through the journal if that is
     /// cheaper. All callers share one flush until it begins.
     /// </summary>
-    public Task<ErrorCode> FlushAsync()
-    {
-        lock (_sharing)
-        {
-            if (_shared is not { } flush)
-            {
-                _shared = flush = new();
-                _journaled ??= state.Home is { } home ? new JournaledLog(state, this, home.Journal) : null;
-                if (_journaled?.TryQueue(flush) != true)
-                {
-                    FlushAlone(flush);
-                }
-            }
+    public Task<ErrorCode> FlushAsync() => Requests.Join();
 
-            return _threads.Flushes.Share(flush.Task);
-        }
-    }
-
-    /// <inheritdoc cref="IJournaledLog.FlushAlone"/>
-    public void FlushAlone(TaskCompletionSource<ErrorCode> flush) => _threads.Flushes.Complete(flush, () =>
+    /// <summary>
+    /// Makes all records durable in their segments. If the directory has a journal, only our own start can follow a crash,
+    /// so this leaves out what that start does not need: <c>partition.metadata</c> and the epochs of the active segment.
+    /// </summary>
+    public ErrorCode FlushRecords()
     {
         lock (state.SyncLock)
         {
-            EndSharing(flush);
-            long began = _pace.Begin();
-            try
-            {
-                return FlushUpTo(state.LogEndOffset);
-            }
-            finally
-            {
-                _pace.End(began);
-            }
-        }
-    });
-
-    /// <inheritdoc cref="IJournaledLog.BeginFlush"/>
-    public void EndSharing(TaskCompletionSource<ErrorCode> flush)
-    {
-        lock (_sharing)
-        {
-            _shared = _shared == flush ? null : _shared;
+            return FlushUpTo(state.LogEndOffset, isRecordsOnly: Journaled?.IsOn == true);
         }
     }
 
     /// <summary>Finishes all changes, seals all closed segments, and flushes the records below an offset.</summary>
     /// <param name="offset">0 for no records of the active segment.</param>
-    public ErrorCode FlushUpTo(long offset)
-    {
-        lock (state.SyncLock)
-        {
-            if (_stopped)
-            {
-                return state.IsFailed || offset > state.RecoveryPoint ? ErrorCode.KafkaStorageError : ErrorCode.None;
-            }
-
-            ErrorCode error = ErrorCode.UnknownServerError;
-            try
-            {
-                error = state.Guarded(() => state.WithReserve(() => Sync(offset)));
-                return error;
-            }
-            finally
-            {
-                if (error != ErrorCode.None)
-                {
-                    Volatile.Write(ref _owed, Math.Max(_owed, offset));
-                    state.Context.OnTimedWork();
-                }
-            }
-        }
-    }
+    public ErrorCode FlushUpTo(long offset) => FlushUpTo(offset, isRecordsOnly: false);
 
     /// <summary>Writes and syncs the files of a segment that takes no more appends. Returns false if the log has been cut again.</summary>
     public bool TrySeal(LogSegment segment, int truncations)
@@ -238,6 +191,32 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
         segment.OnOtherIndexesSaved();
         return TrySeal(segment, truncations);
+    }
+
+    private ErrorCode FlushUpTo(long offset, bool isRecordsOnly)
+    {
+        lock (state.SyncLock)
+        {
+            if (_stopped)
+            {
+                return state.IsFailed || offset > state.RecoveryPoint ? ErrorCode.KafkaStorageError : ErrorCode.None;
+            }
+
+            ErrorCode error = ErrorCode.UnknownServerError;
+            try
+            {
+                error = state.Guarded(() => state.WithReserve(() => Sync(offset, isRecordsOnly)));
+                return error;
+            }
+            finally
+            {
+                if (error != ErrorCode.None)
+                {
+                    Volatile.Write(ref _owed, Math.Max(_owed, offset));
+                    state.Context.OnTimedWork();
+                }
+            }
+        }
     }
 
     private void CatchUp()
@@ -261,13 +240,13 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         }
     }
 
-    private void Sync(long offset)
+    private void Sync(long offset, bool isRecordsOnly)
     {
         do
         {
             FinishChanges();
         }
-        while (!TrySync(offset));
+        while (!TrySync(offset, isRecordsOnly));
     }
 
     /// <summary>Does the part of a cut or a reset that needs syncs. Nothing is destroyed in place before its note is durable.</summary>
@@ -324,21 +303,24 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// <summary>The journal's note goes first, so that the cut is still announced whenever a start replays the removed records.</summary>
     private void Conclude(LogNote announcement)
     {
-        state.Notes.Remove(note => note.Kind == NoteKind.Journal && note.Offset >= state.Segments.Active.BaseOffset);
+        Journaled?.ReleaseNotes(offset => offset >= state.Segments.Active.BaseOffset);
         state.Notes.Replace(announcement, announcement with { Kind = NoteKind.Void });
         _haveNamesChanged = true;
     }
 
     /// <summary>Returns false if the log was cut meanwhile, so that some of this was in vain.</summary>
-    private bool TrySync(long offset)
+    private bool TrySync(long offset, bool isRecordsOnly)
     {
         SegmentSet segments;
         EpochEntry[]? epochs;
         JournalMark? synced;
-        JournaledLog? journaled = _journaled;
         Guid noteId;
         int truncations = _truncations.Finished;
-        state.Identity.Sync(state.Syncer);
+        if (!isRecordsOnly)
+        {
+            state.Identity.Sync(state.Syncer);
+        }
+
         lock (state.AppendLock)
         {
             if (state.Truncations != truncations)
@@ -348,16 +330,17 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
             segments = state.Segments;
             offset = Math.Min(Math.Max(offset, state.Sealed < segments.Active.BaseOffset ? segments.Active.BaseOffset : 0), state.LogEndOffset);
-            if (offset <= state.RecoveryPoint && state.Sealed >= segments.Active.BaseOffset && _truncations.Saved == truncations
-                && !_hasRegainedEpochs && state.Notes.Find(IsObsoleteVoid) is null)
+            bool hasOtherWork = state.Sealed < segments.Active.BaseOffset || _truncations.Saved != truncations || _hasRegainedEpochs;
+            if (offset <= state.RecoveryPoint && !hasOtherWork && state.Notes.Find(IsObsoleteVoid) is null)
             {
                 return true;
             }
 
             _hasRegainedEpochs = false;
-            epochs = state.Epochs.Unsaved(state.LogEndOffset);
+            bool canEpochsWait = isRecordsOnly && !hasOtherWork && state.Epochs.ContinueSaved(state.LogEndOffset);
+            epochs = canEpochsWait ? null : state.Epochs.Unsaved(state.LogEndOffset);
             synced = offset > Math.Max(state.RecoveryPoint, segments.Active.BaseOffset) ? state.Mark() : null;
-            noteId = synced is not null && journaled is not null ? journaled.Note(synced.Segment) : Guid.Empty;
+            noteId = synced is not null && Journaled is not null ? Journaled.Note(synced.Segment) : Guid.Empty;
         }
 
         if (!TrySyncFiles(segments, hasNewRecords: synced is not null, truncations) || !TrySave(epochs, truncations)
@@ -372,13 +355,13 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
         {
             // First, because it can fail, and compaction may change the size of a sealed segment.
             state.Notes.Remove(note => note.Kind == NoteKind.After && note.Offset <= segments.Active.BaseOffset);
-            state.Notes.Remove(note => note.Kind == NoteKind.Journal && note.Offset < segments.Active.BaseOffset);
+            Journaled?.ReleaseNotes(baseOffset => baseOffset < segments.Active.BaseOffset);
             _truncations.Saved = truncations;
             state.RecoveryPoint = Math.Max(state.RecoveryPoint, offset);
             state.Sealed = segments.Active.BaseOffset;
             if (synced is not null)
             {
-                journaled?.OnSynced(synced, noteId);
+                Journaled?.OnSynced(synced, noteId);
             }
         });
     }

@@ -249,7 +249,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
             other.Kind is NoteKind.After or NoteKind.Flushed or NoteKind.Hole or NoteKind.Chain or NoteKind.Unchecked or NoteKind.Gap);
 
         // Before the next segment, which may get the same name.
-        state.Notes.Remove(static other => other.Kind == NoteKind.Journal);
+        flusher.Journaled?.ReleaseNotes(static _ => true);
         state.Snapshots.DeleteAll();
         state.Epochs.Delete();
         state.Segments = SegmentSet.Empty.With(state.NewSegment(end));

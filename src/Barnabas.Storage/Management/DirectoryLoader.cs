@@ -8,7 +8,8 @@ using Barnabas.Storage.Segments;
 namespace Barnabas.Storage.Management;
 
 /// <summary>Loads all logs of one log directory, several in parallel. For one load.</summary>
-internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals removals, LogManagerOptions options, StorageContext context)
+internal sealed class DirectoryLoader(
+    LogDirectory directory, ReplayReport replay, DirectoryRemovals removals, LogManagerOptions options, StorageContext context)
 {
     private const string RemoteIndexCache = "remote-log-index-cache";
 
@@ -25,7 +26,6 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
         var partitions = new List<(TopicPartition Partition, string Name)>();
         List<string> strays = [];
         string[] names = [.. context.Disk.Directories(directory.DirectoryPath)];
-        new JournalReplay(directory, context).Run(names, options.RecoveryThreadsPerDirectory);
         foreach (string name in names)
         {
             if (name.EndsWith(PartitionDirectoryName.Deleted, StringComparison.Ordinal))
@@ -91,6 +91,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
         Dictionary<TopicPartition, long> logStarts = directory.Checkpoints.Read(LogDirectory.LogStartOffsetFile);
         Dictionary<TopicPartition, long> cleanedUpTo = directory.Checkpoints.Read(LogDirectory.CleanerOffsetFile);
         Dictionary<TopicPartition, long> checkedEpochs = directory.HadCleanShutdown ? directory.Checkpoints.Read(LogDirectory.CheckedEpochsFile) : [];
+        var journal = new JournalContinuation(replay.Notes);
         var logs = new ConcurrentBag<PartitionLog>();
         var buffers = new ConcurrentBag<ScanBuffer>();
         try
@@ -109,6 +110,7 @@ internal sealed class DirectoryLoader(LogDirectory directory, DirectoryRemovals 
                             Directory = Path.Combine(directory.DirectoryPath, name),
                             Context = context,
                             Home = directory,
+                            Journal = journal,
                             Config = options.ConfigOf(partition.Topic),
                             RecoveryPoint = RecoveryPoints.GetValueOrDefault(partition),
                             LogStartOffset = logStarts.GetValueOrDefault(partition),

@@ -2,6 +2,7 @@ using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Logs;
+using Barnabas.Storage.Segments;
 
 namespace Barnabas.Storage.Management;
 
@@ -172,12 +173,26 @@ internal sealed class LogMaintenance(
         }
     }
 
+    private bool IsInJournal(string folder) => directory.Journal.IsOn && context.Disk.DirectoryExists(folder)
+        && context.Disk.Files(folder).Any(name => LogNote.ParseOfJournal(name) is { } note && directory.Journal.HasEntriesOf(note.Id));
+
     private void Delete(DeletedLogs.Deletion deletion)
     {
         deletion.Log?.CloseHandles();
         try
         {
-            if (manager.Moving.Unreported.TryRelease(deletion.Path))
+            if (IsInJournal(deletion.Path))
+            {
+                // The notes tell a start that the entries are obsolete. The other files make room at once.
+                foreach (string name in context.Disk.Files(deletion.Path).Where(static name => LogNote.ParseOfJournal(name) is null))
+                {
+                    context.Disk.DeleteFile(Path.Combine(deletion.Path, name));
+                }
+
+                directory.Journal.EraseSoon();
+                deleted.Add(deletion.Path, context.Uptime);
+            }
+            else if (manager.Moving.Unreported.TryRelease(deletion.Path))
             {
                 context.Disk.DeleteDirectory(deletion.Path);
                 StorageLog.DeletedDirectory(context.Logger, deletion.Path);

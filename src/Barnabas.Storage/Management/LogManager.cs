@@ -112,6 +112,11 @@ internal sealed class LogManager : IDisposable
 
             manager.Absent.Load();
             manager.Ends.Check();
+            foreach (LogDirectory directory in manager._directories.Where(static directory => directory.IsOnline))
+            {
+                directory.Journal.Tend();
+            }
+
             return manager;
         }
         catch
@@ -265,25 +270,7 @@ internal sealed class LogManager : IDisposable
         Array.ForEach(_directories, directory => Checkpoints.ClearVoids(directory, Timeout.InfiniteTimeSpan));
         CheckpointHighWatermarks();
         CheckpointLogStartOffsets();
-        foreach (IGrouping<LogDirectory, PartitionLog> logs in AllLogs.GroupBy(DirectoryOf).ToArray())
-        {
-            int failed = 0;
-            _options.Context.Threads.ForEach(
-                logs,
-                _options.RecoveryThreadsPerDirectory,
-                log =>
-                {
-                    if (log.Close() != ErrorCode.None)
-                    {
-                        Interlocked.Increment(ref failed);
-                    }
-                });
-            if (failed > 0)
-            {
-                logs.Key.GoOffline();
-            }
-        }
-
+        _context.Threads.ForEach(AllLogs.GroupBy(DirectoryOf), _directories.Length, Close);
         CheckpointRecoveryPoints();
         Absent.Clear();
 
@@ -292,8 +279,15 @@ internal sealed class LogManager : IDisposable
             // Apache Kafka knows no marker of a deferred removal.
             Removals.Close(directory);
             Guarded(directory, () => Removals.Retry(directory));
-            Guarded(directory, directory.Journal.Delete);
-            Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
+            Guarded(directory, () =>
+            {
+                directory.Journal.Delete();
+                directory.LowerGuard();
+            });
+            if (directory.IsOnline)
+            {
+                Guarded(directory, () => directory.WriteCleanShutdown(brokerEpoch));
+            }
         }
 
         Ends.Delete();
@@ -321,6 +315,22 @@ internal sealed class LogManager : IDisposable
     /// <summary>The logs are not copied, because the timed work of one that is created meanwhile would be overlooked.</summary>
     private void Tick(LogDirectory directory, long now, long uptime) =>
         _upkeep[Array.IndexOf(_directories, directory)].Run(Moving.IsEmpty ? CurrentLogs : CurrentLogs.Concat(Moving.All), now, uptime);
+
+    private void Close(IGrouping<LogDirectory, PartitionLog> logs)
+    {
+        int failed = 0;
+        _context.Threads.ForEach(logs, _context.MaxSyncsAtOnce, log =>
+        {
+            if (log.Close() != ErrorCode.None)
+            {
+                Interlocked.Increment(ref failed);
+            }
+        });
+        if (failed > 0)
+        {
+            logs.Key.GoOffline();
+        }
+    }
 
     private void OnTimedWork() => Array.ForEach(_upkeep, static upkeep => upkeep.OnTimedWork());
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Barnabas.Storage.Context;
 using Barnabas.Storage.Directories;
+using Barnabas.Storage.Loading;
 using Barnabas.Storage.Records;
 
 namespace Barnabas.Storage.Management;
@@ -11,6 +12,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
     private readonly ConcurrentDictionary<TopicPartition, long> _highWatermarks = [];
     private readonly ConcurrentDictionary<LogDirectory, Dictionary<TopicPartition, long>> _checkpoints = [];
     private readonly ConcurrentDictionary<LogDirectory, Dictionary<TopicPartition, long>> _recoveryPoints = [];
+    private readonly ConcurrentDictionary<LogDirectory, ReplayReport> _replays = [];
     private readonly ConcurrentQueue<PartitionLog> _loaded = new();
     private readonly ConcurrentQueue<(LogDirectory Directory, string Path)> _toDelete = new();
 
@@ -35,6 +37,7 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         // Taken before the load, because one damaged log makes its whole directory count as unclean.
         LogDirectory[] stoppedCleanly = [.. Online.Where(static directory => directory.HadCleanShutdown)];
         manager.Moving.FinishInterrupted();
+        context.Threads.ForEach(Online, manager.Directories.Count, Replay);
         context.Threads.ForEach(Online, manager.Directories.Count, Load);
         Register();
         FindMissing(stoppedCleanly);
@@ -44,12 +47,24 @@ internal sealed class StartupLoad(LogManager manager, ConcurrentDictionary<Topic
         return Online.Any() ? _highWatermarks : throw new IOException("None of the log directories is usable.");
     }
 
+    private void Replay(LogDirectory directory)
+    {
+        try
+        {
+            _replays[directory] = new JournalReplay(directory, manager.Directories, context).Run();
+        }
+        catch (IOException exception)
+        {
+            manager.OnFailure(directory.DirectoryPath, exception);
+        }
+    }
+
     private void Load(LogDirectory directory)
     {
         try
         {
             var checkpoint = _checkpoints[directory] = directory.Checkpoints.Read(LogDirectory.HighWatermarkFile);
-            var loader = new DirectoryLoader(directory, manager.Removals, options, context);
+            var loader = new DirectoryLoader(directory, _replays[directory], manager.Removals, options, context);
             foreach (PartitionLog log in loader.Load())
             {
                 _loaded.Enqueue(log);

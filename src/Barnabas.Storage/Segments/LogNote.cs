@@ -4,7 +4,8 @@ namespace Barnabas.Storage.Segments;
 
 /// <summary>
 /// A fact for the next start, in the name of a file: see docs/design/storage.md. The name ends in <c>.deleted</c>, so Apache Kafka and earlier releases
-/// remove the file, and it cannot outlive a run of software that does not keep it true.
+/// remove the file, and it cannot outlive a run of software that does not keep it true. Only the journal's notes lack that ending, because
+/// operators remove such files as garbage, and because other software refuses a directory that has a journal.
 /// </summary>
 internal readonly record struct LogNote(
     NoteKind Kind, long Offset, long Bytes = 0, Guid Id = default, long From = 0, int Epoch = 0, bool IsSuspect = false)
@@ -20,10 +21,14 @@ internal readonly record struct LogNote(
     private const string ResumePrefix = "resume-";
     private const string GapPrefix = "gap-";
     private const string JournalPrefix = "journal-";
+    private const string ReleasedPrefix = "released-";
     private const string ArrivedPrefix = "arrived-";
 
     /// <summary>The time of a note of <see cref="NoteKind.Arrived"/>, which has no bytes.</summary>
     public long TimeMs => Bytes;
+
+    /// <summary>Whether this note says what the journal's entries with its id mean.</summary>
+    public bool IsOfJournal => Kind is NoteKind.Journal or NoteKind.Released;
 
     public string FileName => Kind switch
     {
@@ -35,6 +40,7 @@ internal readonly record struct LogNote(
         NoteKind.Resume => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{ResumePrefix}{From}-{Bytes}")),
         NoteKind.Gap => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{GapPrefix}{From}-{Bytes}")),
         NoteKind.Journal => LogFileNames.Of(Offset, $".{JournalPrefix}{Id:N}"),
+        NoteKind.Released => LogFileNames.Of(Offset, $".{ReleasedPrefix}{Id:N}"),
         NoteKind.Arrived => LogFileNames.Of(Offset, string.Create(CultureInfo.InvariantCulture, $".{ArrivedPrefix}{From}-{TimeMs}")),
         NoteKind.Unchecked => LogFileNames.Of(Offset, IsSuspect ? ".suspect" : ".unchecked"),
         NoteKind.Cut => LogFileNames.Of(Offset, ".cut"),
@@ -51,7 +57,7 @@ internal readonly record struct LogNote(
         NoteKind.Moved => LogFileNames.Of(Offset, ".moved"),
         NoteKind.Lost => LogFileNames.Of(Offset, ".lost"),
         _ => LogFileNames.Of(Offset, ".flushed"),
-    } + LogFileNames.Deleted;
+    } + (IsOfJournal ? "" : LogFileNames.Deleted);
 
     /// <summary>Whether this announces a change that has not been finished.</summary>
     public bool IsAnnouncement => Kind is NoteKind.Cut or NoteKind.Reset;
@@ -73,7 +79,7 @@ internal readonly record struct LogNote(
     {
         if (!name.EndsWith(LogFileNames.Deleted, StringComparison.Ordinal))
         {
-            return null;
+            return ParseOfJournal(name);
         }
 
         ReadOnlySpan<char> text = name.AsSpan(..^LogFileNames.Deleted.Length);
@@ -129,11 +135,6 @@ internal readonly record struct LogNote(
             return PairIn(fact) is var (from, size) ? new LogNote(NoteKind.Gap, offset, size, From: from) : null;
         }
 
-        if (fact.StartsWith(JournalPrefix, StringComparison.Ordinal))
-        {
-            return Guid.TryParseExact(fact[JournalPrefix.Length..], "N", out Guid id) ? new LogNote(NoteKind.Journal, offset, Id: id) : null;
-        }
-
         if (fact.StartsWith(ArrivedPrefix, StringComparison.Ordinal))
         {
             return PairIn(fact) is var (fromMs, timeMs) ? OfArrival(offset, fromMs, timeMs) : null;
@@ -164,6 +165,30 @@ internal readonly record struct LogNote(
             "lost" => new LogNote(NoteKind.Lost, offset),
             _ => null,
         };
+    }
+
+    /// <summary>
+    /// Returns null unless the name is that of a journal's note. In format 10, that name ended in <c>.deleted</c>. Only
+    /// the replay needs such a note, and the load then deletes it like any leftover.
+    /// </summary>
+    public static LogNote? ParseOfJournal(string name)
+    {
+        if (!LogFileNames.TryParseOffset(name, out long offset))
+        {
+            return null;
+        }
+
+        ReadOnlySpan<char> fact = name.AsSpan(name.IndexOf('.') + 1);
+        if (fact.EndsWith(LogFileNames.Deleted, StringComparison.Ordinal))
+        {
+            fact = fact[..^LogFileNames.Deleted.Length];
+        }
+
+        bool isReleased = fact.StartsWith(ReleasedPrefix, StringComparison.Ordinal);
+        string prefix = isReleased ? ReleasedPrefix : JournalPrefix;
+        return fact.StartsWith(prefix, StringComparison.Ordinal) && Guid.TryParseExact(fact[prefix.Length..], "N", out Guid id)
+            ? new LogNote(isReleased ? NoteKind.Released : NoteKind.Journal, offset, Id: id)
+            : null;
     }
 
     private static (long, long)? PairIn(ReadOnlySpan<char> fact) => fact.ToString().Split('-') is [_, var left, var right]

@@ -75,8 +75,11 @@ internal enum NoteKind
     /// <summary><c>N.moved.deleted</c>: this log has replaced its original while the broker led in epoch N. The metadata may not have that move.</summary>
     Moved,
 
-    /// <summary><c>N.journal-ID.deleted</c>: the journal's entries with this id belong in segment N.</summary>
+    /// <summary><c>N.journal-ID</c>: the journal's entries with this id belong in segment N.</summary>
     Journal,
+
+    /// <summary><c>N.released-ID</c>: the journal's entries with this id are obsolete, because segment N was sealed, cut or deleted.</summary>
+    Released,
 
     /// <summary>
     /// <c>N.arrived-FROM-TIME.deleted</c>: segment N has taken records since FROM, and got late ones at TIME. For retention,

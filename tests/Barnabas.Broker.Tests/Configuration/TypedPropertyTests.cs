@@ -28,7 +28,6 @@ public sealed class TypedPropertyTests
         ["TransactionTimeoutCheckIntervalMs"] = ("transaction.abort.timed.out.transaction.cleanup.interval.ms", 1),
         ["TransactionalIdExpirationCheckIntervalMs"] = ("transaction.remove.expired.transaction.cleanup.interval.ms", 1),
         ["EffectiveHeartbeatIntervalMs"] = ("broker.heartbeat.interval.ms", 1),
-        ["FlushThreads"] = ("num.io.threads", 1),
         ["HttpHostNames"] = ("barnabas.http.host.names", 1),
         ["SchemaRegistryEnable"] = ("barnabas.schema.registry.enable", 1),
         ["SchemaRegistryGroupId"] = ("barnabas.schema.registry.group.id", 1),

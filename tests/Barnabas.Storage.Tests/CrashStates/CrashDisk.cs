@@ -16,6 +16,9 @@ internal sealed class CrashDisk(DiskState state) : InodeDisk([.. state.Inodes])
     /// <summary>Called after each step that has changed something.</summary>
     public Action? OnStep { get; set; }
 
+    /// <summary>Called with the path before a file is synced. Meanwhile, other threads could do anything.</summary>
+    public Action<string>? BeforeSync { get; set; }
+
     /// <summary>Whether the process was killed, so that nothing reaches the disk any more.</summary>
     public bool IsCutOff { get; private set; }
 
@@ -60,6 +63,7 @@ internal sealed class CrashDisk(DiskState state) : InodeDisk([.. state.Inodes])
 
     protected override void Sync(int file, string path)
     {
+        BeforeSync?.Invoke(path);
         IOException? failure = FailureOf(new Step(StepKind.SyncFile, path, NeedsSpace: false));
         if (!IsCutOff)
         {

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Compaction;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
 
@@ -133,7 +134,10 @@ internal sealed class Machine
             Operation.Acknowledge => (Action)(() => Lead(StoredBatch.Kinds.Idempotent)) + AwaitFlush,
             Operation.Confirm => (Action)Follow + AwaitFlush,
             Operation.BeginConfirm => (Action)Follow + (() => _process!.BeginFlush()),
-            Operation.UseJournal => Each(Operation.Acknowledge, Operation.Background, Operation.Acknowledge, Operation.Confirm),
+            Operation.ConfirmOverlapping => () => ConfirmDuring(Overtake),
+            Operation.ReplaceInRound => () => ConfirmDuring(Each(Operation.ReplaceLast)),
+            Operation.EraseJournal => EraseJournal,
+            Operation.UseJournal => Each(Operation.Acknowledge, Operation.Background, Operation.Confirm),
             Operation.ReplaceLast => Each(Operation.CutLast, Operation.Follow, Operation.Flush),
             Operation.ReplaceSegment => ReplaceSegment,
             Operation.SavePoint => _process!.SavePoint,
@@ -249,6 +253,52 @@ internal sealed class Machine
         Settle();
     }
 
+    /// <summary>Appends and waits for the flush. If that is a round, other work happens between its write and its sync.</summary>
+    private void ConfirmDuring(Action meanwhile)
+    {
+        Follow();
+        IOException? failure = null;
+        _disk.BeforeSync = path =>
+        {
+            if (Path.GetFileName(path).StartsWith("journal-", StringComparison.Ordinal) && !_disk.IsCutOff)
+            {
+                _disk.BeforeSync = null;
+                failure = Record.Exception(meanwhile) switch
+                {
+                    null => null,
+                    IOException ofDisk => ofDisk,
+                    var other => throw new InvalidOperationException("The work during a round has failed.", other),
+                };
+            }
+        };
+        ErrorCode error = _process!.AwaitFlush();
+        _disk.BeforeSync = null;
+        Require(failure is null ? error : throw failure);
+    }
+
+    /// <summary>What the later round acknowledges counts from that moment on, although the earlier one is not durable.</summary>
+    private void Overtake()
+    {
+        Follow();
+        Task<ErrorCode> flush = _process!.BeginFlush();
+        _process.RunFlushes();
+        if (flush is { IsCompletedSuccessfully: true, Result: ErrorCode.None } && _countsJournal)
+        {
+            Current = Current with { Durable = Current.End };
+        }
+    }
+
+    private void EraseJournal()
+    {
+        foreach (LogDirectory directory in _process!.Manager.Directories)
+        {
+            directory.Journal.EraseSoon();
+        }
+
+        _process.RunBackground();
+        _process.RunBackground();
+    }
+
     private void Cut(long end, bool waits)
     {
         bool isEmptied = end <= Log.LogStartOffset || end < Log.LocalLogStartOffset;
@@ -275,7 +325,7 @@ internal sealed class Machine
         Require(isFull ? Log.TruncateFullyAndStartAt(from, epoch) : Log.TruncateTo(from, epoch));
     }
 
-    /// <summary>Three batches reach the position of the first entry that <see cref="Operation.UseJournal"/> makes.</summary>
+    /// <summary>Three batches pass the position of the first entry that <see cref="Operation.UseJournal"/> makes.</summary>
     private void ReplaceSegment()
     {
         StartOver(Log.ActiveSegmentBaseOffset, waits: false);

@@ -65,7 +65,12 @@ internal sealed class Observation
         bool isDamaged = log.Damage.From is not null || log.WasDamaged || (scenario.HasJournal && log.IsLost);
         bool isChecked = scenario.HasJournal || scenario.Setup.Contains(Operation.SavePoint);
         seen.Violation ??= isDamaged && isChecked ? new Violation("a crash counts as damage", seen.ToString()) : null;
+        seen.Violation ??= scenario.HasJournal && scenario.Directories.SelectMany(disk.Files).FirstOrDefault(IsKeptJournal) is { } kept
+            ? new Violation("a start keeps a journal that nobody has touched", kept)
+            : null;
         return seen;
+
+        static bool IsKeptJournal(string name) => name.EndsWith(".skipped", StringComparison.Ordinal);
     }
 
     public override string ToString() => Violation?.ToString()

@@ -26,6 +26,15 @@ internal enum Operation
     /// <summary>Like <see cref="Confirm"/>, but the flush stays queued until a later operation runs it.</summary>
     BeginConfirm,
 
+    /// <summary>Like <see cref="Confirm"/>, and while its round waits for the disk, the round of another batch overtakes it.</summary>
+    ConfirmOverlapping,
+
+    /// <summary>Like <see cref="Confirm"/>, and while its round waits for the disk, <see cref="ReplaceLast"/> happens.</summary>
+    ReplaceInRound,
+
+    /// <summary>The journal's records are erased, as at their age limit.</summary>
+    EraseJournal,
+
     /// <summary>Enough operations for a log that has just been loaded, cut or moved to have records only in the journal.</summary>
     UseJournal,
 

@@ -18,7 +18,8 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
         .. Enum.GetValues<Operation>()
             .Except([Compact, Copy, Move, CancelMove, BeginCut, BeginStartOverAhead, BeginStartOverBehind, ExpireLocally, SkipRemote, BeginSkipRemote])
             .Except([CheckSkipped, SetLastAside, SetRestAside, SetAllAside, EmptyIntoStray, TrimStrays])
-            .Except([Acknowledge, Confirm, BeginConfirm, UseJournal, ReplaceLast, ReplaceSegment]),
+            .Except([Acknowledge, Confirm, BeginConfirm, UseJournal, ReplaceLast, ReplaceSegment])
+            .Except([ConfirmOverlapping, ReplaceInRound, EraseJournal]),
     ];
 
     public static Scenario[] All { get; } =
@@ -114,13 +115,25 @@ internal sealed record Scenario(string Name, Operation[] Setup, Operation[] Oper
             Config = Tiered,
             Directories = ["/a", "/b"],
         },
-        new("beginning a journal", [Acknowledge], [Acknowledge, UseJournal, Roll, CutLast, Background, Restart, Kill, LoseUnsynced]),
+        new("beginning a journal", [], [Acknowledge, UseJournal, Roll, CutLast, Background, Restart, Kill, LoseUnsynced]),
+        new(
+            "journaled in overlapping rounds",
+            [Acknowledge, Background],
+            [ConfirmOverlapping, ReplaceInRound, UseJournal, EraseJournal, Background, Kill, LoseUnsynced]),
+        new(
+            "journaled after a stop",
+            [UseJournal, Restart, Confirm],
+            [Confirm, ConfirmOverlapping, Follow, Roll, ReplaceLast, EraseJournal, Checkpoint, Restart, Kill, LosePages]),
+        new(
+            "journaled after a replay",
+            [UseJournal, Follow, Kill, Confirm],
+            [Confirm, Follow, FollowAndRoll, ReplaceLast, SavePoint, Checkpoint, Restart, Kill, LoseUnsynced, LosePages]),
         new(
             "journaled",
             [UseJournal],
             [
                 Confirm, BeginConfirm, Follow, Roll, Flush, SavePoint, ReplaceLast, ReplaceSegment, BeginCut, SetLastAside,
-                DeleteRecords, ExpireAll, Checkpoint, Background, Recreate, Restart, Kill, LoseUnsynced, LosePages,
+                DeleteRecords, ExpireAll, Checkpoint, Background, EraseJournal, Recreate, Restart, Kill, LoseUnsynced, LosePages,
             ]),
         new(
             "journaled in both files",

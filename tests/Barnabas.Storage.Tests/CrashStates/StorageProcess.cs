@@ -22,9 +22,9 @@ internal sealed class StorageProcess
 
     public static readonly TopicPartition Partition = new("t", 0);
 
-    /// <summary>A file takes two rounds, and half of a round ends within its entry.</summary>
+    /// <summary>A file takes two rounds, which may overlap. Half of a round ends within its entry.</summary>
     private static readonly JournalOptions SmallJournal =
-        new() { FileBytes = 384, BlockBytes = 64, MaxEntryBytes = 256, MinLogs = 1, MinFlushes = 1, HasSeededIds = true };
+        new() { MinFileBytes = 512, MaxFileBytes = 512, BlockBytes = 64, MaxEntryBytes = 256, MinOverlap = 2, HasSeededIds = true };
 
     private static readonly FakeTimeProvider Clock = new(DateTimeOffset.FromUnixTimeMilliseconds(Batch.Time));
 
@@ -148,12 +148,16 @@ internal sealed class StorageProcess
     public ErrorCode AwaitFlush()
     {
         Task<ErrorCode> flush = BeginFlush();
+        RunFlushes();
+        return flush.IsCompleted ? flush.GetAwaiter().GetResult() : throw new InvalidOperationException("A flush never ends.");
+    }
+
+    public void RunFlushes()
+    {
         while (_flushes.TryDequeue(out Action? work))
         {
             work();
         }
-
-        return flush.IsCompleted ? flush.GetAwaiter().GetResult() : throw new InvalidOperationException("A flush never ends.");
     }
 
     public void RestoreHighWatermark() => Log!.RestoreHighWatermark();

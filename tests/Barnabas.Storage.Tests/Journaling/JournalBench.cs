@@ -1,6 +1,7 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Management;
 using Barnabas.Storage.Records;
@@ -17,12 +18,13 @@ internal sealed class JournalBench
     public const int Block = 4096;
     public const int RoundsOfFile = 8;
 
-    private static readonly JournalOptions Small = new() { FileBytes = RoundsOfFile * Block, MaxEntryBytes = 1000, MinFlushes = 16 };
+    public static readonly JournalOptions Small =
+        new() { MinFileBytes = RoundsOfFile * Block, MaxFileBytes = RoundsOfFile * Block, MaxEntryBytes = 1000 };
 
     private readonly Queue<Action> _flushes = new();
     private readonly Queue<Action> _background = new();
 
-    public JournalBench(DiskState? state = null)
+    public JournalBench(DiskState? state = null, JournalOptions? options = null)
     {
         Disk = new CrashDisk(state ?? DiskState.Empty);
         Manager = LogManager.Open(new LogManagerOptions
@@ -33,7 +35,7 @@ internal sealed class JournalBench
             {
                 Disk = Disk,
                 Logger = Lines,
-                Journal = Small,
+                Journal = options ?? Small,
                 Background = _background.Enqueue,
                 Threads = new DiskThreads(new OneThread(_flushes.Enqueue), "disk", static () => 1),
             },
@@ -53,13 +55,16 @@ internal sealed class JournalBench
     public string[] JournalFiles => [.. Disk.Files(Directory).Where(static name => name.StartsWith("journal-", StringComparison.Ordinal))];
 
     /// <summary>Returns a bench whose next small flushes go through an empty journal.</summary>
-    public static JournalBench Busy()
+    public static JournalBench Busy(JournalOptions? options = null)
     {
-        var bench = new JournalBench();
+        var disk = new CrashDisk(DiskState.Empty);
+        disk.EnsureDirectory(Directory);
+        new MetaProperties("cluster", NodeId: 1, DirectoryId: null).Write(disk, Directory);
+        var bench = new JournalBench(disk.State, options);
         bench.Write(bench.Logs);
-        bench.Write(bench.Logs);
+        bench.Write(bench.Logs, bytes: 2000);
         bench.RunBackground();
-        bench.Write(bench.Logs);
+        bench.Write(bench.Logs, bytes: 2000);
         return bench;
     }
 
@@ -79,9 +84,16 @@ internal sealed class JournalBench
     public string[] Write(PartitionLog[] logs, int bytes = 10, Fault fault = default, ErrorCode expected = ErrorCode.None)
     {
         Task<ErrorCode>[] flushes = Array.ConvertAll(logs, log => BeginWrite(log, bytes));
-        Disk.Begin(fault);
-        RunFlushes();
+        string[] steps = StepsOf(RunFlushes, fault);
         Assert.All(flushes, flush => Assert.Equal(expected, ResultOf(flush)));
+        return steps;
+    }
+
+    /// <summary>Returns what an action has done to the disk.</summary>
+    public string[] StepsOf(Action action, Fault fault = default)
+    {
+        Disk.Begin(fault);
+        action();
         string[] steps = [.. Disk.Steps.Select(static step => $"{step.Kind} {KindOf(Path.GetFileName(step.Path))}")];
         Disk.Begin(default);
         return steps;
@@ -106,10 +118,20 @@ internal sealed class JournalBench
 
     public void RunBackground()
     {
-        Manager.Tick(Batch.Time);
+        Manager.Tick(Clock.GetUtcNow().ToUnixTimeMilliseconds());
         while (_background.TryDequeue(out Action? work))
         {
             work();
+        }
+    }
+
+    /// <summary>Lets time pass, with the maintenance once a second.</summary>
+    public void Pass(TimeSpan time)
+    {
+        for (int second = 0; second < time.TotalSeconds; second++)
+        {
+            Clock.Advance(TimeSpan.FromSeconds(1));
+            RunBackground();
         }
     }
 

@@ -24,11 +24,13 @@ public sealed class JournalStressTests
     private readonly ImmutableList<(long, string)>[] _kept = [.. Enumerable.Repeat(ImmutableList<(long, string)>.Empty, Logs)];
     private int _journaled;
 
-    [Fact]
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
     [Slow]
-    public async Task No_power_cut_loses_or_replaces_a_durable_record()
+    public async Task No_power_cut_loses_or_replaces_a_durable_record(int overlap)
     {
-        using LogManager manager = Open(_disk);
+        using LogManager manager = Open(_disk, overlap);
         PartitionLog[] logs = [.. Enumerable.Range(0, Logs).Select(index => LogOf(manager, index))];
         var random = new Random(1);
         Task writers = Task.WhenAll(logs.Select(log => Task.Run(() => WriteAsync(manager, log))));
@@ -42,7 +44,7 @@ public sealed class JournalStressTests
         while (!writers.IsCompleted);
 
         await writers;
-        Assert.All(_lines.Lines, static line => Assert.True(line.Exception is null && !line.Text.Contains("damaged"), $"{line}"));
+        Assert.All(_lines.Lines, static line => Assert.True(line.Exception is null && !line.Text.Contains("damaged") && !line.Text.Contains("is kept"), $"{line}"));
         Assert.NotEqual(0, _journaled);
     }
 
@@ -79,14 +81,14 @@ public sealed class JournalStressTests
         }
     }
 
-    private LogManager Open(IDisk disk) => LogManager.Open(new LogManagerOptions
+    private LogManager Open(IDisk disk, int overlap = 1) => LogManager.Open(new LogManagerOptions
     {
         LogDirectories = ["/data"],
         Context = new StorageContext(TimeProvider.System, new Random(1))
         {
             Disk = disk,
             Logger = _lines,
-            Journal = new JournalOptions { FileBytes = 2048, BlockBytes = 64, MaxEntryBytes = 256, MinLogs = 1, MinFlushes = 1 },
+            Journal = new JournalOptions { MinFileBytes = 1024, MaxFileBytes = 4096, BlockBytes = 64, MaxEntryBytes = 256, MinOverlap = overlap },
         },
     });
 }

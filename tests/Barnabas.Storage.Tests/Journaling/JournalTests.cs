@@ -1,4 +1,6 @@
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Directories;
+using Barnabas.Storage.Disk;
 using Barnabas.Storage.Journaling;
 using Barnabas.Storage.Tests.CrashStates;
 using Barnabas.Storage.Tests.Support;
@@ -37,19 +39,102 @@ public sealed class JournalTests
         Assert.Equal(log.Epochs.Entries, new JournalBench(bench.AfterPowerCut().State).Logs[0].Epochs.Entries);
     }
 
-    [Theory]
-    [InlineData(7, 10)]
-    [InlineData(10, 2000)]
-    public void Few_logs_or_large_writes_create_no_journal(int logs, int bytes)
+    [Fact]
+    public void A_new_log_needs_its_segment_and_its_names_once()
     {
         var bench = new JournalBench();
-        for (int i = 0; i < 10; i++)
+        bench.RunBackground();
+
+        string[] first = bench.Write(bench.Logs[..1]);
+
+        Assert.Equal(["SyncFile .log", "SyncDirectory ", "SyncDirectory "], first.Where(IsSync));
+        Assert.Equal(OneRound, bench.Write(bench.Logs[..1]));
+        Assert.Equal(2, new JournalBench(bench.AfterPowerCut().State).Logs[0].LogEndOffset);
+    }
+
+    [Fact]
+    public void A_flush_that_arrives_during_the_first_joins_a_round()
+    {
+        var bench = new JournalBench();
+        bench.RunBackground();
+        Task<ErrorCode>? second = null;
+        bench.Disk.BeforeSync = _ => second ??= JournalBench.BeginWrite(bench.Logs[0]);
+
+        string[] steps = bench.Write(bench.Logs[..1]);
+
+        Assert.Equal(ErrorCode.None, JournalBench.ResultOf(second!));
+        Assert.Equal(["SyncFile .log", "SyncFile journal"], steps.Where(static step => step.StartsWith("SyncFile", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("a clean stop")]
+    [InlineData("a kill")]
+    [InlineData("a power cut")]
+    public void No_log_needs_a_sync_after(string what)
+    {
+        var bench = JournalBench.Busy();
+        bench.Write(bench.Logs);
+        if (what == "a clean stop")
         {
-            bench.Write(bench.Logs[..logs], bytes);
-            bench.RunBackground();
+            bench.Manager.Shutdown(brokerEpoch: 1);
         }
 
-        Assert.DoesNotContain(bench.Disk.State.Files().Keys, static path => path.Contains("journal", StringComparison.Ordinal));
+        var next = new JournalBench(what == "a kill" ? bench.Disk.State : bench.AfterPowerCut().State);
+        next.RunBackground();
+
+        Assert.All(next.Logs, static log => Assert.Equal(4, log.DurableEnd));
+        Assert.Equal(OneRound, next.Write(next.Logs));
+        next.AssertPowerCutLosesNothing();
+    }
+
+    [Fact]
+    public void The_first_round_after_a_start_waits_for_the_files()
+    {
+        var bench = JournalBench.Busy();
+        bench.Manager.Shutdown(brokerEpoch: 1);
+        var next = new JournalBench(bench.AfterPowerCut().State);
+
+        Assert.DoesNotContain("SyncFile .log", next.Write(next.Logs));
+
+        Assert.True(JournalGuard.IsRaised(next.AfterPowerCut(), JournalBench.Directory));
+        next.AssertPowerCutLosesNothing();
+    }
+
+    [Fact]
+    public void A_copy_of_a_partition_does_not_share_the_entries_of_its_original()
+    {
+        var bench = JournalBench.Busy();
+        bench.Manager.Shutdown(brokerEpoch: 1);
+        CrashDisk disk = bench.AfterPowerCut();
+        disk.DeleteDirectory("/data/t-1");
+        disk.EnsureDirectory("/data/t-1");
+        Array.ForEach(disk.Files("/data/t-0"), name => disk.ReplaceFile($"/data/t-1/{name}", disk.ReadFile($"/data/t-0/{name}")));
+        var next = new JournalBench(disk.State);
+
+        next.Write(next.Logs);
+        next.Write(next.Logs);
+
+        next.AssertPowerCutLosesNothing();
+    }
+
+    [Fact]
+    public void All_callers_of_a_flush_continue_on_its_thread()
+    {
+        var bench = JournalBench.Busy();
+        List<int> threads = [];
+        Task[] callers = [.. Enumerable.Range(0, 3).Select(_ => CallAsync())];
+        SynchronizationContext.SetSynchronizationContext(null);
+
+        bench.RunFlushes();
+
+        Assert.All(callers, static caller => Assert.True(caller.IsCompletedSuccessfully));
+        Assert.Equal(Enumerable.Repeat(Environment.CurrentManagedThreadId, 3), threads);
+
+        async Task CallAsync()
+        {
+            await JournalBench.BeginWrite(bench.Logs[0]).ConfigureAwait(false);
+            threads.Add(Environment.CurrentManagedThreadId);
+        }
     }
 
     [Fact]
@@ -75,31 +160,17 @@ public sealed class JournalTests
         Assert.Equal(ErrorCode.None, JournalBench.ResultOf(small));
     }
 
-    [Fact]
-    public void A_lone_log_returns_to_its_segment()
-    {
-        var bench = JournalBench.Busy();
-        bench.Clock.Advance(TimeSpan.FromSeconds(2));
-
-        Assert.Equal(["SyncFile .log"], bench.Write(bench.Logs[..1]));
-    }
-
-    [Fact]
-    public void An_idle_journal_is_deleted_until_it_is_needed_again()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3600)]
+    public void One_log_uses_the_journal_after_any_pause(int seconds)
     {
         var bench = JournalBench.Busy();
         bench.Write(bench.Logs);
-        bench.Clock.Advance(TimeSpan.FromMinutes(11));
+        bench.Pass(TimeSpan.FromSeconds(seconds));
 
-        bench.RunBackground();
-        bench.Disk.SyncDirectory(JournalBench.Directory);
+        Assert.Equal(OneRound, bench.Write(bench.Logs[..1]));
 
-        Assert.Empty(bench.JournalFiles);
-        bench.AssertPowerCutLosesNothing();
-        Assert.Equal(EachAlone, bench.Write(bench.Logs));
-        Assert.Equal(EachAlone, bench.Write(bench.Logs));
-        bench.RunBackground();
-        Assert.Equal(OneRound, bench.Write(bench.Logs));
         bench.AssertPowerCutLosesNothing();
     }
 
@@ -118,7 +189,7 @@ public sealed class JournalTests
         bench.RunBackground();
 
         Assert.Equal(OneRound, bench.Write(bench.Logs));
-        Assert.Equal(2, bench.JournalFiles.Except(before).Count());
+        Assert.Single(bench.JournalFiles.Except(before));
         bench.AssertPowerCutLosesNothing();
     }
 
@@ -222,28 +293,34 @@ public sealed class JournalTests
     }
 
     [Fact]
-    public void A_note_that_an_operator_has_removed_returns_with_the_next_sync_of_its_segment()
-    {
-        var bench = JournalBench.Busy();
-        string folder = bench.Logs[0].DirectoryPath;
-        bench.Disk.DeleteFile(Path.Combine(folder, bench.Disk.Files(folder).Single(static name => name.Contains(".journal-"))));
-        bench.Disk.SyncDirectory(folder);
-
-        bench.Write(bench.Logs, bytes: 2000);
-
-        Assert.Equal(OneRound, bench.Write(bench.Logs));
-        bench.AssertPowerCutLosesNothing();
-    }
-
-    [Fact]
-    public void A_clean_stop_leaves_neither_files_nor_notes()
+    public void A_clean_stop_syncs_each_file_of_a_log_once()
     {
         var bench = JournalBench.Busy();
         bench.Write(bench.Logs);
+        string folder = bench.Logs[0].DirectoryPath;
+        bench.Disk.Begin(default);
 
         bench.Manager.Shutdown(brokerEpoch: 1);
 
-        Assert.DoesNotContain(bench.AfterPowerCut().State.Files().Keys, static path => path.Contains("journal", StringComparison.Ordinal));
+        string[] synced = [.. bench.Disk.Steps.Where(static step => step.Kind is StepKind.SyncFile or StepKind.SyncDirectory)
+            .Select(static step => step.Path).Where(path => path.StartsWith(folder, StringComparison.Ordinal))];
+        Assert.Contains(folder, synced);
+        Assert.Distinct(synced);
+    }
+
+    [Fact]
+    public void A_clean_stop_deletes_the_files_and_lowers_the_guard()
+    {
+        var bench = JournalBench.Busy();
+        bench.Write(bench.Logs);
+        Assert.True(JournalGuard.IsRaised(bench.AfterPowerCut(), JournalBench.Directory));
+
+        bench.Manager.Shutdown(brokerEpoch: 1);
+
+        Assert.False(JournalGuard.IsRaised(bench.AfterPowerCut(), JournalBench.Directory));
+        Assert.DoesNotContain(bench.AfterPowerCut().Files(JournalBench.Directory), static name => name.StartsWith("journal", StringComparison.Ordinal));
         Assert.All(new JournalBench(bench.AfterPowerCut().State).Logs, static log => Assert.Equal(4, log.LogEndOffset));
     }
+
+    private static bool IsSync(string step) => step.StartsWith("Sync", StringComparison.Ordinal);
 }

@@ -485,8 +485,5 @@ public sealed class BrokerConfiguration
     internal int EffectiveHeartbeatIntervalMs =>
         _layers.File.ContainsKey(ServerConfigs.BrokerHeartbeatIntervalMs.Name) ? BrokerHeartbeatIntervalMs : 500;
 
-    /// <summary>How many flushes a log directory runs side by side. A disk or its journal serves many in the time of one.</summary>
-    internal int FlushThreads => IsSet(ServerConfigs.NumIoThreads) ? NumIoThreads : 64;
-
     private long Hours(ConfigKey<int> key) => Get(key) * 3_600_000L;
 }

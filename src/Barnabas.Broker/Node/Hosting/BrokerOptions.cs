@@ -36,7 +36,7 @@ public sealed record BrokerOptions
     /// <summary>How many appended bytes make a log save a resume point. Simulations write far fewer than the default.</summary>
     internal long ResumePointBytes { get; init; } = StorageContext.DefaultResumePointBytes;
 
-    /// <summary>When a log directory uses a journal. Simulations write far less than the default needs.</summary>
+    /// <summary>The sizes of each log directory's journal. Simulations write far less than the default files take.</summary>
     internal JournalOptions Journal { get; init; } = JournalOptions.Default;
 
     /// <summary>Connects the broker to other nodes; through sockets if null.</summary>
