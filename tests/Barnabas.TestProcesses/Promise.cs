@@ -7,15 +7,7 @@ namespace Barnabas.Tests.Processes;
 public static class Promise
 {
     /// <summary>The deliberate breaks of an example, or of what it prints. Empty the list at each release.</summary>
-    private static readonly UpgradeStep[] Steps =
-    [
-        new("docs/reference/tools.md", "Configs: min.insync.replicas=1,", "Configs: ", "`topics --describe` no longer lists the default"),
-        new(
-            "tests/packages/OtherClients/Program.cs",
-            "OAuthBearerLoginModule required;",
-            "OAuthBearerLoginModule required unsecuredValidatorPrincipalClaimName=sub;",
-            "unsecuredValidatorPrincipalClaimName"),
-    ];
+    private static readonly UpgradeStep[] Steps = [];
 
     /// <summary>Lists the README, the packages' READMEs, and the manual without its design pages and decisions.</summary>
     public static async Task<string[]> PagesAsync() =>

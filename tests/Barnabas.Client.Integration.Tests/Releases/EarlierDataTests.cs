@@ -26,7 +26,9 @@ public sealed class EarlierDataTests
 
     private static async Task CheckAsync(KafkaCluster kafka, Expectation expected)
     {
-        Assert.Equal(expected.Configs.Keys.Order(), (await kafka.Admin.ListTopicsAsync()).Where(static topic => !topic.IsInternal).Select(static topic => topic.Name).Order());
+        var topics = expected.Configs.Keys.Union(expected.Topics.Keys.Select(static name => PartitionOf(name).Topic));
+        var listed = (await kafka.Admin.ListTopicsAsync()).Where(static topic => !topic.IsInternal);
+        Assert.Equal(topics.Order(), listed.Select(static topic => topic.Name).Order());
         foreach (var (name, partition) in expected.Topics)
         {
             await CheckRecordsAsync(kafka, PartitionOf(name), partition);
