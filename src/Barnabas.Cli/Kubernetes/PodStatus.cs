@@ -53,9 +53,6 @@ internal sealed record PodStatus(int Id, string ClusterId = "")
     /// <summary>The hash of the release to whose size the cluster has been fitted.</summary>
     public string? FinishedHash { get; init; }
 
-    /// <summary>Only written: in a rollback, the hook of 0.9.0 refuses a change of retention unless every pod says this.</summary>
-    public bool GuardsRetention { get; } = true;
-
     /// <summary>False for a pod that is to stop, whose files the kubelet no longer updates.</summary>
     [JsonIgnore]
     public bool FollowsRelease => ReleaseHash is not null && !IsTerminating;

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Barnabas.Cli.Kubernetes;
 
 namespace Barnabas.Tools.Tests.Kubernetes;
@@ -14,10 +13,6 @@ public sealed class RolloutTests
         Assert.Null(Rollout.WhyDisputed(PodNodeTests.Three, "new", [Current, Terminating]));
         Assert.Contains("kafka-node-2", Rollout.WhyDisputed(PodNodeTests.Three, "new", [Current, Terminating with { IsTerminating = false }]));
     }
-
-    [Fact]
-    public void A_pod_tells_the_hook_of_the_last_release_that_it_guards_retention() =>
-        Assert.True((bool?)JsonNode.Parse(Current.ToJson())!["guardsRetention"]);
 
     [Fact]
     public void A_deputy_acts_only_if_the_active_controller_reports_that_it_cannot()

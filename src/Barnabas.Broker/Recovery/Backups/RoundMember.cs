@@ -161,7 +161,7 @@ internal sealed class RoundMember(
                select new MarkedLog(replica, role),
         ];
         _attempt = new Attempt(token, setup, logs, roles, await CoordinatorsAsync().ConfigureAwait(false));
-        return new RoundReply { Led = [.. logs.Select(static log => log.Id)], ReadsCompressed = true };
+        return new RoundReply { Led = [.. logs.Select(static log => log.Id)] };
     }
 
     private IEnumerable<LedLog> Roles() =>

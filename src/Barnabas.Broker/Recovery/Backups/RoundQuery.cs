@@ -66,9 +66,6 @@ internal sealed record RoundReply
     /// <summary>After <see cref="RoundStep.Prepare"/>, the logs to save. After the release, the coordinators that kept still.</summary>
     public IReadOnlyList<LedLog>? Led { get; init; }
 
-    /// <summary>Only written: a leader of 0.9.0 compresses nothing unless every broker says this after <see cref="RoundStep.Prepare"/>.</summary>
-    public bool ReadsCompressed { get; init; }
-
     /// <summary>Whether a commit has gone on before the release.</summary>
     public bool HasTimedOut { get; init; }
 
