@@ -1,6 +1,8 @@
 using System.Text;
 using Barnabas.Client.Outbox.Tests.Scenarios;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Barnabas.Client.Outbox.Tests;
 
@@ -11,14 +13,14 @@ public sealed class EarlierTablesTests : OutboxFixture
 
     private readonly SqliteFile _file = new();
 
-    public static TheoryData<string> Dumps() => [.. Directory.GetFiles(Folder, "*.sql").Select(static path => Path.GetFileName(path)).Order()];
+    public static TheoryData<string> Dumps(string folder) =>
+        [.. Directory.GetFiles(Path.Combine(Folder, folder), "*.sql").Select(static path => Path.GetFileName(path)).Order()];
 
     [Theory]
-    [MemberData(nameof(Dumps))]
+    [MemberData(nameof(Dumps), "")]
     public async Task Rows_of_an_earlier_release_are_relayed_whole(string dump)
     {
-        await ExecuteAsync("DROP TABLE kafka_outbox; DROP TABLE kafka_outbox_relay;");
-        await ExecuteAsync(await File.ReadAllTextAsync(Path.Combine(Folder, dump)));
+        await LoadAsync(dump);
         await SaveAsync("4");
 
         await using Instance instance = await StartAsync(Steady);
@@ -33,6 +35,21 @@ public sealed class EarlierTablesTests : OutboxFixture
         Assert.All(records, static record => Assert.Equal("outbox.id", record.Headers[^1].Key));
     }
 
+    [Theory]
+    [MemberData(nameof(Dumps), "schemas")]
+    public async Task Row_of_an_earlier_release_that_waits_for_the_registry_gets_its_schema_ids(string dump)
+    {
+        await LoadAsync(Path.Combine("schemas", dump));
+        var settings = new ConfigurationManager { ["schema.registry.url"] = Kafka.SchemaRegistryUrl };
+
+        await using Instance instance = await StartAsync(Steady, more: services => services.AddKafkaDefaults(settings));
+        await RowsLeftAsync(0);
+
+        var record = Assert.Single(await ReadAsync());
+        Assert.Equal(("\0\0\0\0\u0001\u0006key", "\0\0\0\0\u0001\u0002a"), (record.Key, record.Value));
+        Assert.Equal("outbox.id", record.Headers[^1].Key);
+    }
+
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
@@ -40,4 +57,10 @@ public sealed class EarlierTablesTests : OutboxFixture
     }
 
     protected override void UseDatabase(DbContextOptionsBuilder options) => _file.Use(options);
+
+    private async Task LoadAsync(string dump)
+    {
+        await ExecuteAsync("DROP TABLE kafka_outbox; DROP TABLE kafka_outbox_relay;");
+        await ExecuteAsync(await File.ReadAllTextAsync(Path.Combine(Folder, dump)));
+    }
 }
