@@ -224,6 +224,7 @@ internal sealed class LogRecovery(
         }
 
         SegmentScan.Result scanned = _scan.Run(segment, limit: notes.Announcement?.Offset ?? long.MaxValue, point);
+        producers.EndReplay(_context.Now);
         _scannedSegments++;
         _scannedBytes += scanned.ValidBytes - (point?.Note.Bytes ?? 0);
         if (FaultOf(index, scanned) is { } fault)

@@ -58,7 +58,7 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
             state.Epochs.Replace(point.Epochs);
             state.Epochs.TruncateFromEnd(point.Offset);
             state.Epochs.TruncateFromStart(start);
-            state.Producers.Load(point.Producers, point.Offset, state.Context.Now, state.Context.ProducerIdExpirationMs());
+            state.Producers.Load(point.Producers, point.Offset);
             state.PublishFirstUnstableOffset();
         });
         state.Context.Report(new LogEvent.ContinuesAfterRemote(state.TopicPartition, point.Offset, start));
@@ -330,9 +330,10 @@ internal sealed class LogTruncation(LogState state, LogFlusher flusher, ResumePo
 
         // If no record is left that matches the leader's, the deleted ones may be of another history, and so may their producers.
         state.Snapshots.DeleteOutside(end > state.LogStartOffset ? state.Segments.First.BaseOffset - 1 : end, end);
-        state.Snapshots.LoadLatest(state.Producers, state.LocalStart, end, state.Context.Now, state.Context.ProducerIdExpirationMs());
+        state.Snapshots.LoadLatest(state.Producers, state.LocalStart, end);
         points.SkipProducersAhead();
         ProducerRestoration.Replay(state.Producers, state.Segments.All, end);
+        state.Producers.EndReplay(state.Context.Now);
         state.Producers.SetUnreplicated(unreplicated);
         state.Producers.OnHighWatermark(state.HighWatermark);
         state.PublishFirstUnstableOffset();

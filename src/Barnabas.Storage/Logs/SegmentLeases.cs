@@ -128,7 +128,7 @@ internal static class SegmentLeases
         }
 
         var producers = new ProducerStateManager(new ProducerCounts(state.Context.Batches.Memory));
-        producers.Load(entries ?? [], segments[from].BaseOffset, now: 0, expirationMs: long.MaxValue);
+        producers.Load(entries ?? [], segments[from].BaseOffset);
         try
         {
             ProducerRestoration.Replay(producers, segments.All, segments[index + 1].BaseOffset);

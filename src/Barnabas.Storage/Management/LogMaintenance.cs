@@ -25,6 +25,10 @@ internal sealed class LogMaintenance(
     /// <summary>Leaves most of the disk to the replicas that catch up after a crash.</summary>
     private const int MaxCheckedBytes = 64 << 20;
 
+    /// <summary>After a start, the time that producers get to retry, however long the node was down.</summary>
+    private const long MaxProducerGraceMs = TimeSpan.MillisecondsPerHour;
+
+    private readonly long _started = context.Uptime;
     private readonly long _firstCheck = context.UptimeAfter(options.InitialTaskDelayMs);
     private long _nextRetention = context.UptimeAfter(options.InitialTaskDelayMs);
     private long _nextRecoveryCheckpoint = context.UptimeAfter(options.InitialTaskDelayMs);
@@ -50,7 +54,8 @@ internal sealed class LogMaintenance(
         // All of this work is retried, so it does not wait long for a file that is in use.
         using InUseRetry.Scope scope = InUseRetry.Within(InUseRetry.Brief);
         bool retention = IsDue(ref _nextRetention, options.RetentionCheckIntervalMs, uptime);
-        bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime);
+        bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime)
+            && uptime - _started >= Math.Min(context.ProducerIdExpirationMs(), MaxProducerGraceMs);
         bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
         Try("Checking the free space", directory.Room.Check);
         Try("Preparing the journal", directory.Journal.Tend);

@@ -18,8 +18,9 @@ internal static class ProducerRestoration
         StorageContext context,
         ScanBuffer? buffer = null)
     {
-        snapshots.LoadLatest(producers, start, end, context.Now, context.ProducerIdExpirationMs());
+        snapshots.LoadLatest(producers, start, end);
         Replay(producers, segments, end, buffer);
+        producers.EndReplay(context.Now);
     }
 
     /// <summary>Applies the batches from the end offset of the state up to <paramref name="end"/>.</summary>

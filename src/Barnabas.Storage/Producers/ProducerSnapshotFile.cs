@@ -10,6 +10,8 @@ namespace Barnabas.Storage.Producers;
 /// <remarks>
 /// An entry has one batch, but a producer may retry five. So a producer can have several entries in a row, the oldest batch first.
 /// Apache Kafka and earlier releases let each entry replace the one before, and so load what they would have written.
+/// The format has no field for the time of an append. So if a producer's records are late, its first entry is a copy of its
+/// last entry with that time as the timestamp. Other software loads the copy if it takes the other entries for expired.
 /// </remarks>
 internal static class ProducerSnapshotFile
 {
@@ -18,15 +20,24 @@ internal static class ProducerSnapshotFile
     private const int EntriesOffset = 6;
     private const int EntrySize = 46;
 
+    /// <summary>Every record is a little late, which is not worth an entry.</summary>
+    private const long MaxIgnoredDelayMs = 1000;
+
     public static byte[] Write(Dictionary<long, ProducerStateEntry> producers, bool hasAllBatches)
     {
-        int count = producers.Count + (hasAllBatches ? producers.Values.Sum(static entry => entry.EarlierBatches) : 0);
+        int count = producers.Count + (hasAllBatches ? producers.Values.Sum(FurtherEntriesOf) : 0);
         byte[] bytes = new byte[EntriesOffset + 4 + (count * EntrySize)];
         BinaryPrimitives.WriteInt16BigEndian(bytes, Version);
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(EntriesOffset), count);
         Span<byte> rest = bytes.AsSpan(EntriesOffset + 4);
         foreach (ProducerStateEntry entry in producers.Values)
         {
+            var last = new BatchMetadata(entry.LastSequence, entry.LastDataOffset, entry.LastOffsetDelta, entry.LastTimestamp);
+            if (hasAllBatches && IsLate(entry))
+            {
+                rest = WriteEntry(rest, entry, last with { Timestamp = entry.LastAppended });
+            }
+
             for (int i = 0; hasAllBatches && i < entry.EarlierBatches; i++)
             {
                 // Other software expires each entry by its timestamp, and an earlier entry must not outlive the last one.
@@ -34,7 +45,7 @@ internal static class ProducerSnapshotFile
                 rest = WriteEntry(rest, entry, batch with { Timestamp = Math.Min(batch.Timestamp, entry.LastTimestamp) });
             }
 
-            rest = WriteEntry(rest, entry, new BatchMetadata(entry.LastSequence, entry.LastDataOffset, entry.LastOffsetDelta, entry.LastTimestamp));
+            rest = WriteEntry(rest, entry, last);
         }
 
         BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(CrcOffset), Crc32C.Compute(bytes.AsSpan(EntriesOffset)));
@@ -80,9 +91,15 @@ internal static class ProducerSnapshotFile
                 into.Add(new ProducerStateEntry(producerId));
             }
 
+            long lastOffset = BinaryPrimitives.ReadInt64BigEndian(from[14..]);
+            if (lastOffset >= 0 && lastOffset <= into[^1].LastDataOffset)
+            {
+                // The entry before was the copy, of which only the time counts.
+                into[^1] = new ProducerStateEntry(producerId) { LastAppended = into[^1].LastAppended };
+            }
+
             ProducerStateEntry entry = into[^1];
             short epoch = BinaryPrimitives.ReadInt16BigEndian(from[8..]);
-            long lastOffset = BinaryPrimitives.ReadInt64BigEndian(from[14..]);
             long timestamp = BinaryPrimitives.ReadInt64BigEndian(from[26..]);
             entry.UpdateEpoch(epoch);
             if (lastOffset >= 0)
@@ -98,6 +115,12 @@ internal static class ProducerSnapshotFile
 
         return true;
     }
+
+    private static int FurtherEntriesOf(ProducerStateEntry entry) => entry.EarlierBatches + (IsLate(entry) ? 1 : 0);
+
+    /// <summary>A producer with an open transaction does not expire, and its marker will have a current timestamp.</summary>
+    private static bool IsLate(ProducerStateEntry entry) =>
+        entry.CurrentTransactionFirstOffset < 0 && entry.LastAppended - MaxIgnoredDelayMs > entry.LastTimestamp;
 
     /// <summary>Returns the space after the entry.</summary>
     private static Span<byte> WriteEntry(Span<byte> to, ProducerStateEntry entry, BatchMetadata batch)

@@ -86,14 +86,14 @@ internal sealed class ProducerSnapshots
     }
 
     /// <summary>Loads the latest valid snapshot at or below an offset. Without one, the state starts empty at <paramref name="logStartOffset"/>.</summary>
-    public void LoadLatest(ProducerStateManager producers, long logStartOffset, long maxOffset, long now, long expirationMs)
+    public void LoadLatest(ProducerStateManager producers, long logStartOffset, long maxOffset)
     {
         foreach (long offset in _offsets.GetViewBetween(Math.Min(logStartOffset, maxOffset), maxOffset).Reverse().ToArray())
         {
             var entries = new List<ProducerStateEntry>();
             if (ProducerSnapshotFile.TryRead(_disk.ReadFile(PathOf(offset)), entries, out string fault))
             {
-                producers.Load(entries, offset, now, expirationMs);
+                producers.Load(entries, offset);
                 _lastTaken = offset;
                 return;
             }

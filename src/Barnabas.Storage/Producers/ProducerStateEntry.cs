@@ -30,7 +30,10 @@ internal sealed class ProducerStateEntry(long producerId)
     /// <summary>The largest timestamp of the last batch, in milliseconds since the epoch.</summary>
     public long LastTimestamp { get; private set; } = -1;
 
-    /// <summary>The time of the last append in milliseconds since the epoch, or -1 if that was before the log was opened. Snapshots do not have it.</summary>
+    /// <summary>
+    /// The time of the last append in milliseconds since the epoch, or a later time if that is unknown. It is -1 between the
+    /// replay of a batch and <see cref="ProducerStateManager.EndReplay"/>.
+    /// </summary>
     public long LastAppended { get; set; } = -1;
 
     /// <summary>-1 if no transaction is open.</summary>
@@ -117,7 +120,12 @@ internal sealed class ProducerStateEntry(long producerId)
         }
     }
 
-    public void Touch(long timestamp) => LastTimestamp = timestamp;
+    /// <summary>Notes the timestamp of a marker or of a snapshot's entry, which stands in for the time of the append.</summary>
+    public void Touch(long timestamp)
+    {
+        LastTimestamp = timestamp;
+        LastAppended = Math.Max(LastAppended, timestamp);
+    }
 
     public static ProducerStateEntry Import(BinaryReader reader)
     {

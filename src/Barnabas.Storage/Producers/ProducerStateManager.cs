@@ -159,6 +159,21 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
         return false;
     }
 
+    /// <summary>
+    /// Lets the batches that were replayed count as appended now. A batch does not say when it was appended, and its
+    /// timestamps may be far older.
+    /// </summary>
+    public void EndReplay(long now)
+    {
+        foreach (ProducerStateEntry entry in _producers.Values)
+        {
+            if (entry.LastAppended < 0)
+            {
+                entry.LastAppended = now;
+            }
+        }
+    }
+
     /// <summary>When each producer without an open transaction last wrote, in milliseconds since the epoch.</summary>
     public long[] IdleTimes(long now) => [.. Evictable().Select(entry => IdleSince(entry, now)), .. Admissions.IdleTimes];
 
@@ -249,10 +264,15 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
             writer.Write(first);
         }
 
+        foreach (ProducerStateEntry entry in _producers.Values)
+        {
+            writer.Write(entry.LastAppended);
+        }
+
         return stream.ToArray();
     }
 
-    /// <summary>Replaces the state with the result of <see cref="Export"/>. Like a replay, this expires no producer.</summary>
+    /// <summary>Replaces the state with the result of <see cref="Export"/>.</summary>
     public void Import(byte[] exported, long offset)
     {
         using var reader = new BinaryReader(new MemoryStream(exported));
@@ -262,10 +282,16 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
             entries.Add(ProducerStateEntry.Import(reader));
         }
 
-        Load(entries, offset, now: 0, expirationMs: long.MaxValue);
+        Load(entries, offset);
         for (int count = reader.ReadInt32(); count > 0; count--)
         {
             _unreplicated.Enqueue(reader.ReadInt64(), reader.ReadInt64());
+        }
+
+        // Data format 10 ends here, so its producers count as replayed.
+        if (reader.BaseStream.Position < exported.Length)
+        {
+            entries.ForEach(entry => entry.LastAppended = reader.ReadInt64());
         }
     }
 
@@ -279,19 +305,16 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
         MapEndOffset = mapEndOffset;
     }
 
-    /// <summary>Replaces the state with the entries of a snapshot.</summary>
-    public void Load(List<ProducerStateEntry> entries, long snapshotOffset, long now, long expirationMs)
+    /// <summary>Replaces the state with the entries of a snapshot. None expires here, because it may be waiting to retry.</summary>
+    public void Load(List<ProducerStateEntry> entries, long snapshotOffset)
     {
         Clear(snapshotOffset);
         foreach (ProducerStateEntry entry in entries)
         {
-            if (!IsExpired(entry, now, expirationMs))
+            _producers[entry.ProducerId] = entry;
+            if (entry.CurrentTransactionFirstOffset >= 0)
             {
-                _producers[entry.ProducerId] = entry;
-                if (entry.CurrentTransactionFirstOffset >= 0)
-                {
-                    _ongoing[entry.CurrentTransactionFirstOffset] = entry.ProducerId;
-                }
+                _ongoing[entry.CurrentTransactionFirstOffset] = entry.ProducerId;
             }
         }
 
@@ -307,7 +330,7 @@ internal sealed class ProducerStateManager(ProducerCounts counts)
         entry.CurrentTransactionFirstOffset < 0 && now - Math.Max(entry.LastTimestamp, entry.LastAppended) >= expirationMs;
 
     private static long IdleSince(ProducerStateEntry entry, long now) =>
-        entry.LastAppended >= 0 ? entry.LastAppended : Math.Min(entry.LastTimestamp, now);
+        Math.Min(entry.LastAppended >= 0 ? entry.LastAppended : entry.LastTimestamp, now);
 
     private static ProducerCheck Fenced(in RecordBatchHeader header, ProducerStateEntry entry) => ProducerCheck.Refused(
         ErrorCode.InvalidProducerEpoch, $"Epoch {header.ProducerEpoch} of producer {header.ProducerId} is smaller than the last seen epoch {entry.Epoch}.");
