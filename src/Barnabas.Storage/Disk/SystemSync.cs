@@ -5,7 +5,7 @@ namespace Barnabas.Storage.Disk;
 
 /// <summary>
 /// The system calls that make files and directories durable. On Unix it calls libc, because <c>RandomAccess.FlushToDisk</c> hides failures there, and
-/// .NET cannot open a directory. Stateless.
+/// .NET cannot open a directory. Thread-safe.
 /// </summary>
 internal static partial class SystemSync
 {
@@ -16,6 +16,11 @@ internal static partial class SystemSync
     private const int MacWrongDevice = 25;
     private const int MacNotSupported = 45;
     private const int LinuxNotSupported = 95;
+
+    /// <summary>Room for the 144 bytes of <c>struct stat</c> on macOS, in fields of 32 bits.</summary>
+    private const int MacStatusLength = 64;
+
+    private static readonly DriveSyncs MacDrives = new(static descriptor => ErrorOf(Fsync, descriptor), EmptyCacheOnMac);
 
     /// <exception cref="SyncFailedException">The system reported an error.</exception>
     public static void File(SafeFileHandle file, string path, bool isDataOnly = false)
@@ -63,7 +68,7 @@ internal static partial class SystemSync
             throw failure.IsOutOfFiles() ? OpenFileLimit.Reached(failure) : failure;
         }
 
-        int error = ErrorOf(Fsync, descriptor);
+        int error = OperatingSystem.IsMacOS() ? SyncOnMac(descriptor) : ErrorOf(Fsync, descriptor);
         _ = Close(descriptor);
         if (error == InvalidArgument || error == (OperatingSystem.IsLinux() ? LinuxNotSupported : MacNotSupported))
         {
@@ -87,11 +92,19 @@ internal static partial class SystemSync
         }
     }
 
-    /// <summary>A plain fsync leaves the bytes in the drive's cache. It has to do on network shares, which offer nothing better.</summary>
     private static int SyncOnMac(int descriptor)
     {
+        // The device is the first field on x64 and on arm64.
+        int[] status = new int[MacStatusLength];
+        int error = ErrorOf(file => Fstat(file, status), descriptor);
+        return error != 0 ? error : MacDrives.Sync(descriptor, device: status[0]);
+    }
+
+    /// <summary>Network shares refuse this call. The fsync before it has to do there, because they offer nothing better.</summary>
+    private static int EmptyCacheOnMac(int descriptor)
+    {
         int error = ErrorOf(static file => Fcntl(file, MacFullSync), descriptor);
-        return error is InvalidArgument or MacWrongDevice or MacNotSupported ? ErrorOf(Fsync, descriptor) : error;
+        return error is InvalidArgument or MacWrongDevice or MacNotSupported ? 0 : error;
     }
 
     /// <summary>Returns the errno of a call, or 0. A call that a signal has interrupted has not failed, so it is repeated.</summary>
@@ -126,6 +139,9 @@ internal static partial class SystemSync
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Fcntl(int descriptor, int command);
+
+    [LibraryImport("libc", EntryPoint = "fstat", SetLastError = true)]
+    private static partial int Fstat(int descriptor, [Out] int[] status);
 
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
     private static partial int Close(int descriptor);
