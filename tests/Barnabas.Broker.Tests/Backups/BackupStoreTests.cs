@@ -142,6 +142,19 @@ public sealed class BackupStoreTests
             read.Omitted);
     }
 
+    [Theory]
+    [InlineData("barnabas.growing.topic.__consumer_offsets", "1")]
+    [InlineData("barnabas.applied.shop.AAAAAAAAAAA", "true")]
+    public void Marks_of_growing_topics_and_claims_are_saved(string key, string value)
+    {
+        var mark = new ConfigRecord { ResourceType = 4, ResourceName = "", Name = key, Value = value };
+
+        ClusterBackup backup = BackupContents.OfCluster(MetadataImage.Empty.After([new VersionedRecord(mark, 0)]), "id", 0);
+
+        Assert.Equal([KeyValuePair.Create(key, value)], backup.BrokerSettings);
+        Assert.Empty(backup.Omitted);
+    }
+
     private Task<PositionsBackup?> ReadAsync() => Backup.ReadAsync(BackupStore.PositionsOf(1), BackupJson.Default.PositionsBackup, default);
 
     private Task<bool> WriteAsync(long epoch, long end) => Backup.WriteAsync(

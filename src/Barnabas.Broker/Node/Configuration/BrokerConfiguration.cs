@@ -443,13 +443,16 @@ public sealed class BrokerConfiguration
         && (definition.Status != ConfigStatus.ActedOn || (definition.Name != name && !ListenerSettings.Covers(definition.Name)))
         && (definition.DefaultText is null || definition.DefaultText != text.Trim());
 
+    /// <summary>Whether a cluster-wide setting is a mark of a growing topic or a claim. No table declares those, but they hold no secret.</summary>
+    internal static bool IsMark(string name) =>
+        name.StartsWith(GrowthMarkPrefix, StringComparison.Ordinal) || name.StartsWith(ClaimMarkPrefix, StringComparison.Ordinal);
+
     private ConfigEntry Describe(string name, Func<ConfigSynonym, bool> shown)
     {
         bool isKnown = ConfigTable.Broker.TryFindWithListenerPrefix(name, out ConfigDefinition? definition);
 
         // The tools of Apache Kafka 3 refuse to change any cluster-wide setting while the value of one is hidden.
-        bool isMark = name.StartsWith(GrowthMarkPrefix, StringComparison.Ordinal) || name.StartsWith(ClaimMarkPrefix, StringComparison.Ordinal);
-        bool isSensitive = isKnown ? definition!.IsSensitive : !isMark;
+        bool isSensitive = isKnown ? definition!.IsSensitive : !IsMark(name);
         IReadOnlyList<ConfigSynonym> synonyms = [.. _layers.Synonyms(name, isSensitive).Where(shown)];
         return new(
             name,

@@ -73,8 +73,7 @@ internal static class BackupContents
             var values = image.Configurations.Of(resource);
             values = values.RemoveRange(values.Keys.Where(IsOfMove));
 
-            // As in DescribeConfigs, an unknown key may be a secret.
-            string[] secrets = [.. values.Keys.Where(key => !table.TryFindWithListenerPrefix(key, out var known) || known.IsSensitive)];
+            string[] secrets = [.. values.Keys.Where(key => MayBeSecret(key, table))];
             omitted.UnionWith(secrets.Select(key => $"the setting {key} of {owner}"));
             return values.RemoveRange(secrets);
         }
@@ -152,6 +151,10 @@ internal static class BackupContents
 
         return offset;
     }
+
+    /// <summary>As in DescribeConfigs, an unknown key may be a secret.</summary>
+    private static bool MayBeSecret(string key, ConfigTable table) =>
+        table.TryFindWithListenerPrefix(key, out var known) ? known.IsSensitive : !BrokerConfiguration.IsMark(key);
 
     /// <summary>A restored cluster has no moves under way, so nothing would ever remove their throttles and journal entries.</summary>
     private static bool IsOfMove(string key) =>
