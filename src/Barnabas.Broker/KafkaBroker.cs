@@ -153,7 +153,18 @@ public sealed class KafkaBroker : IAsyncDisposable
 
         BrokerLog.Stopping(_logger, _parts.Node.Id);
         await _parts.List.StopAsync().ConfigureAwait(false);
-        BrokerLog.Stopped(_logger, _parts.Node.Id);
+        if (_parts.Storage.UncleanDirectories is [_, ..] unclean)
+        {
+            BrokerLog.StoppedUncleanly(_logger, _parts.Node.Id, string.Join(", ", unclean));
+        }
+        else if (Failed.Exception?.GetBaseException() is { } cause)
+        {
+            BrokerLog.StoppedAfterFailure(_logger, _parts.Node.Id, cause.Message);
+        }
+        else
+        {
+            BrokerLog.Stopped(_logger, _parts.Node.Id);
+        }
     }
 
     /// <summary>

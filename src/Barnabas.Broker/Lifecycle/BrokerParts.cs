@@ -79,6 +79,7 @@ internal sealed class BrokerParts
 
         node.Checks.AddInstant("its certificates", new CertificateCheck(tls).Run);
         var storage = parts.Add(new StoragePart(node, context));
+        Storage = storage;
         var stalls = parts.Add(new StalledDisks(node, context.Watch, storage.Logs));
         if (node.Configuration.ZooKeeper.HasMetadataLog)
         {
@@ -203,6 +204,8 @@ internal sealed class BrokerParts
     public NodeContext Node { get; }
 
     public PartList List { get; }
+
+    public StoragePart Storage { get; }
 
     public NodeTls Tls { get; }
 

@@ -37,6 +37,9 @@ internal sealed class StoragePart : NodePart
     /// <summary>The epoch that a clean shutdown or a failed start writes to disk.</summary>
     public long BrokerEpoch { get; set; }
 
+    /// <summary>After the stop, the log directories that have no marker of a clean shutdown, because they have failed or are full.</summary>
+    public IReadOnlyList<string> UncleanDirectories { get; private set; } = [];
+
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) =>
         [new DescribeLogDirsHandler(Logs, () => _node.Current.Value), .. site.IsOfController ? [new AssignReplicasToDirsHandler(site.Controller)] : Array.Empty<IApiHandler>()];
 
@@ -44,6 +47,12 @@ internal sealed class StoragePart : NodePart
     {
         _isClosed = true;
         Logs.Shutdown(BrokerEpoch);
+        UncleanDirectories =
+        [
+            .. from directory in Logs.Directories
+               where !directory.IsOnline || !CleanShutdownFile.Exists(Context.Disk, directory.DirectoryPath)
+               select directory.DirectoryPath,
+        ];
         return Task.CompletedTask;
     }
 

@@ -28,6 +28,15 @@ internal static partial class BrokerLog
 
     [LoggerMessage(
         Level = LogLevel.Warning,
+        Message = "Broker {NodeId} has stopped, but could not close the logs in {Directories} cleanly. Check the disk and its free space. "
+            + "The next start recovers those logs")]
+    public static partial void StoppedUncleanly(ILogger logger, int nodeId, string directories);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {NodeId} has stopped after a failure: {Reason}")]
+    public static partial void StoppedAfterFailure(ILogger logger, int nodeId, string reason);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
         Message = "This process may have {Limit} files and connections open: at most {Share} clients can connect at a time. For more, raise the limit (ulimit -Hn, LimitNOFILE of a systemd service, --ulimit nofile of a container)")]
     public static partial void FewOpenFiles(ILogger logger, int limit, int share);
 
