@@ -16,7 +16,7 @@ internal static class Overview
           groups      list groups, show their lag, or seek
           profile     save a cluster's address and credentials under a name
           top         watch the traffic and the lag
-          why         explain a rebalance, a lag or an offline partition
+          why         explain a rebalance, a lag, a slow disk or an outage
           console     show any Kafka cluster in a browser
           schemas     register, compare and list schemas
           undo        bring back a deleted topic, deleted records or earlier values

@@ -80,6 +80,7 @@ internal sealed class BrokerParts
         node.Checks.AddInstant("its certificates", new CertificateCheck(tls).Run);
         var storage = parts.Add(new StoragePart(node, context));
         var stalls = parts.Add(new StalledDisks(node, context.Watch, storage.Logs));
+        parts.Add(new SlowDisks(node, context.Watch, storage.Logs));
         if (node.Configuration.ZooKeeper.HasMetadataLog)
         {
             parts.Add(new MetadataDirectoryPart(node.Configuration, storage));

@@ -9,4 +9,10 @@ internal sealed record BrokerRow(
 {
     /// <summary>Null unless the broker reports its release.</summary>
     public string? Version { get; init; }
+
+    /// <summary>Empty unless the broker reports its flushes.</summary>
+    public DiskRow[] Disks { get; init; } = [];
+
+    /// <summary>The latest flushes in a directory. A time is null if there was nothing to time.</summary>
+    internal sealed record DiskRow(string Path, double SyncsPerSecond, double? SyncMs, double? WaitMs);
 }

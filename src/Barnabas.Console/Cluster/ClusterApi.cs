@@ -3,6 +3,7 @@ using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Surveys;
 
@@ -100,9 +101,13 @@ internal static class ClusterApi
                    Leaders = leaders.GetValueOrDefault(id),
                    Directories = known?.Directories,
                    Version = status.ReportOf(id)?.Version,
+                   Disks = [.. status.ReportOf(id)?.Disks.Select(RowOf) ?? []],
                },
         ];
     }
+
+    private static BrokerRow.DiskRow RowOf(StatusReply.DiskFigures disk) =>
+        new(disk.Path, disk.SyncsPerSecond, disk.SyncMs < 0 ? null : disk.SyncMs, disk.WaitMs < 0 ? null : disk.WaitMs);
 
     private static Move Progress(PartitionName id, ListPartitionReassignmentsResponse.OngoingPartitionReassignment move, PartitionFacts? facts) => new(
         id.Topic,

@@ -20,10 +20,12 @@ internal static class WhyApi
             "producer" => HistoryKind.Producer,
             "transaction" => HistoryKind.Transaction,
             "balancer" => HistoryKind.Balancer,
+            "disks" => HistoryKind.Disks,
             "changes" => HistoryKind.Changes,
-            _ => throw new Refusal("The parameter kind must be topic, group, producer, transaction, balancer or changes."),
+            _ => throw new Refusal("The parameter kind must be topic, group, producer, transaction, balancer, disks or changes."),
         };
-        var query = new HistoryQuery(kind, kind is HistoryKind.Balancer or HistoryKind.Changes ? "" : call["name"], call.Number("partition") ?? -1);
+        string name = kind is HistoryKind.Balancer or HistoryKind.Disks or HistoryKind.Changes ? "" : call["name"];
+        var query = new HistoryQuery(kind, name, call.Number("partition") ?? -1);
         var report = await call.Session.Brokers.HistoryAsync(query) ?? throw new Refusal("This broker keeps no events. Open the console of a Barnabas broker.");
         Failure.ThrowIf(report.Error, report.Error == ErrorCode.InvalidRequest ? "This broker's release does not keep these events." : null);
         var queues = await QueueEvents.FindAsync(call.Admin, query, report, time.GetUtcNow().ToUnixTimeMilliseconds(), call.Aborted);

@@ -28,4 +28,7 @@ internal enum HistoryKind : sbyte
 
     /// <summary>No events, but the appends to a compacted topic just before and after a time.</summary>
     Appends = 8,
+
+    /// <summary>How long writes wait for each disk of each broker now. The name is empty.</summary>
+    Disks = 9,
 }

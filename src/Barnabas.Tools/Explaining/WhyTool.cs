@@ -36,7 +36,8 @@ internal sealed class WhyTool : Tool
 
     private Argument<string?> Kind { get; } = new("kind")
     {
-        Description = $"One of {Kinds}; memory, for who holds the brokers' memory; or changes (the default), for who changed what.",
+        Description = $"One of {Kinds}; disks, for how long writes wait for each disk; memory, for who holds the brokers' memory; "
+            + "or changes (the default), for who changed what.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -49,7 +50,7 @@ internal sealed class WhyTool : Tool
     internal override async Task<int> RunAsync(Invocation run)
     {
         var (kind, name) = (run.Parsed.GetValue(Kind) ?? "changes", run.Parsed.GetValue(Subject));
-        name ??= kind is "memory" or "balancer" or "changes" ? "" : null;
+        name ??= kind is "disks" or "memory" or "balancer" or "changes" ? "" : null;
         var query = QueryOf(kind, name ?? throw new UsageException($"Name a {Kinds}, for example: barnabas why group billing."));
         var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
 
@@ -134,12 +135,13 @@ internal sealed class WhyTool : Tool
             ? new(HistoryKind.Topic, name[..end], index)
             : throw new UsageException($"'{name}' is not a partition: write its topic and number, for example orders-0."),
         "memory" => new(HistoryKind.Memory, name),
+        "disks" => new(HistoryKind.Disks, ""),
         "balancer" => new(HistoryKind.Balancer, ""),
         "changes" => new(HistoryKind.Changes, ""),
         "group" => new(HistoryKind.Group, name),
         "producer" => long.TryParse(name, out long id) ? new(HistoryKind.Producer, $"{id}") : new(HistoryKind.Transaction, name),
         "transaction" => new(HistoryKind.Transaction, name),
-        _ => throw new UsageException($"'{kind}' is not one of {Kinds}."),
+        _ => throw new UsageException($"'{kind}' is not one of {Kinds}, nor disks, memory or changes."),
     };
 
     private static void Show(Invocation run, string title, IReadOnlyList<HistoryEvent> events)

@@ -208,6 +208,7 @@ public sealed class WhyToolTests
         Assert.Contains("No events of group billing", (await AsAliceAsync("group billing")).Succeeded().Error);
         Assert.Contains("orders-0", Assert.Single((await AsAliceAsync("producer 0")).Lines));
         Assert.Contains("TOPIC_AUTHORIZATION_FAILED", (await AsAliceAsync("partition salaries-0")).Failed().Error);
+        Assert.Contains("CLUSTER_AUTHORIZATION_FAILED", (await AsAliceAsync("disks")).Failed().Error);
         Assert.Contains("GROUP_AUTHORIZATION_FAILED", (await AsAliceAsync("group payroll")).Failed().Error);
         Assert.Contains("TRANSACTIONAL_ID_AUTHORIZATION_FAILED", (await AsAliceAsync("transaction payroll")).Failed().Error);
 

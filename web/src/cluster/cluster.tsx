@@ -4,7 +4,7 @@ import { alarm, Await, Badge, Facts, figure, Heading, Lines, Outdated } from "..
 import { useResource } from "../page/live";
 import { href } from "../page/route";
 import { session } from "../page/session";
-import { actions, amount, minor, Table, text } from "../page/table";
+import { actions, amount, minor, Table, text, type Column } from "../page/table";
 import { offsetAt, time } from "../page/time";
 import { bytes, duration, number, total } from "../page/words";
 import { Balancing } from "./balance";
@@ -22,6 +22,14 @@ interface Directory {
     freeBytes: Figure;
 }
 
+/** A time is null if there was nothing to time. */
+interface Disk {
+    path: string;
+    syncsPerSecond: number;
+    syncMs: Figure;
+    waitMs: Figure;
+}
+
 interface Broker {
     id: number;
     address: string | null;
@@ -31,6 +39,8 @@ interface Broker {
     replicas: number;
     leaders: number;
     directories: Directory[] | null;
+    /** Empty for Apache Kafka and earlier releases. */
+    disks: Disk[];
 }
 
 interface Voter {
@@ -213,12 +223,26 @@ const Controllers = ({ controller, voters }: Pick<Description, "controller" | "v
     </>
 );
 
+type DirectoryRow = Partial<Directory> & { id: number; disk?: Disk };
+
+const rowsOf = ({ id, directories, disks }: Broker): DirectoryRow[] =>
+    (directories ?? [null]).map((directory) => ({ id, ...directory, disk: disks.find((disk) => disk.path === directory?.path) }));
+
+/** A disk without writes has nothing to time, which differs from an unknown time. */
+const diskTime = (title: string, ms: (disk: Disk) => Figure): Column<DirectoryRow> => ({
+    ...amount(title, ({ disk }) => (disk ? (ms(disk) ?? 0) : null)),
+    cell: ({ disk }) => (disk && ms(disk) === null ? "–" : figure(disk ? ms(disk) : null, (value) => (value < 0.1 ? "< 0.1 ms" : `${number(value)} ms`))),
+});
+
 const Directories = ({ brokers }: { brokers: Broker[] }) => (
     <>
-        <h2>Log directories</h2>
-        <Table<Partial<Directory> & { id: number }>
+        <div class="row">
+            <h2>Log directories</h2>
+            {brokers.some((broker) => broker.disks.length > 0) && <a href={href("why", { kind: "disks" })}>Why writes wait</a>}
+        </div>
+        <Table<DirectoryRow>
             label="Log directories"
-            rows={brokers.flatMap(({ id, directories }) => (directories ?? [null]).map((directory) => ({ id, ...directory })))}
+            rows={brokers.flatMap(rowsOf)}
             columns={[
                 text("Broker", (row) => `${row.id}`),
                 {
@@ -232,6 +256,9 @@ const Directories = ({ brokers }: { brokers: Broker[] }) => (
                 },
                 amount("Size", (row) => (row.isOffline === false ? row.bytes! : null), bytes),
                 amount("Free", (row) => row.freeBytes ?? null, bytes),
+                minor(diskTime("Writes wait", (disk) => disk.waitMs)),
+                minor(diskTime("A sync takes", (disk) => disk.syncMs)),
+                minor(amount("Syncs a second", (row) => row.disk?.syncsPerSecond ?? null)),
             ]}
         />
     </>

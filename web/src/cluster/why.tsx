@@ -62,7 +62,7 @@ function EventTable({ kind, name, resource }: { kind: string; name: string; reso
                             ),
                         },
                         text("Where", (entry) => sources[entry.node] ?? `Broker ${entry.node}`, "minor"),
-                        ...(!["group", "balancer", "changes"].includes(kind) || events.some((entry) => entry.partition >= 0)
+                        ...(!["group", "balancer", "disks", "changes"].includes(kind) || events.some((entry) => entry.partition >= 0)
                             ? [text<Entry>("Partition", (entry) => (entry.partition < 0 ? "–" : `${entry.topic ?? name}-${entry.partition}`), "short")]
                             : []),
                         {
@@ -91,14 +91,14 @@ export function Why() {
                 <Field
                     label="Kind"
                     name="kind"
-                    options={{ topic: "Topic", group: "Group", producer: "Producer id", transaction: "Transactional id" }}
+                    options={{ topic: "Topic", group: "Group", producer: "Producer id", transaction: "Transactional id", disks: "Disks" }}
                     initial={kind}
                 />
-                <Field label="Name" name="name" type="search" initial={name} required />
+                {kind !== "disks" && <Field label="Name" name="name" type="search" initial={name} required />}
                 {kind === "topic" && <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={parameter("partition")} />}
                 <button class="primary">Show events</button>
             </form>
-            {name ? (
+            {name || kind === "disks" ? (
                 <Events kind={kind} name={name} partition={kind === "topic" ? parameter("partition") : ""} />
             ) : (
                 <>

@@ -31,6 +31,9 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     /// <summary>Describes the stalls of the disks that hold a topic's replicas. Set before the node starts.</summary>
     public Func<HistoryQuery, IEnumerable<HistoryEvent>>? DiskStatus { get; set; }
 
+    /// <summary>Describes how long writes wait for all disks, or for those of a topic. Set before the node starts.</summary>
+    public Func<HistoryQuery, IEnumerable<HistoryEvent>>? FlushStatus { get; set; }
+
     /// <summary>Describes the two tiers of a topic's partitions. Null without a remote store.</summary>
     public Func<HistoryQuery, IEnumerable<HistoryEvent>>? TieringStatus { get; set; }
 
@@ -47,7 +50,7 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
     public Func<string, IEnumerable<AppendTimes>>? Appends { get; set; }
 
     public List<HistoryEvent> Find(HistoryQuery query) =>
-        query.Kind is HistoryKind.Queues or HistoryKind.Memory or HistoryKind.Changes or HistoryKind.Appends
+        query.Kind is HistoryKind.Queues or HistoryKind.Memory or HistoryKind.Changes or HistoryKind.Appends or HistoryKind.Disks
             ? []
             : Of(query.Kind).Find(query.Name, query.Partition);
 
@@ -80,7 +83,9 @@ internal sealed class NodeHistory(int nodeId, TimeProvider time)
         HistoryKind.Memory when MemoryStatus is { } status =>
             (await status(query.Name).ConfigureAwait(false)).Select(line => Now(line.Text) with { Topic = line.Topic }),
         HistoryKind.Balancer when BalancerStatus is { } status => status().Select(Now),
+        HistoryKind.Disks when FlushStatus is { } status => status(query),
         HistoryKind.Topic => (DiskStatus?.Invoke(query) ?? []).Concat(TieringStatus?.Invoke(query) ?? [])
+            .Concat(FlushStatus?.Invoke(query) ?? [])
             .Concat(BackupStatus?.Invoke(query) ?? [])
             .Concat(await FindElectionsAsync(query).ConfigureAwait(false)),
         _ => [],

@@ -41,6 +41,7 @@ internal sealed class HistoryHandler(NodeHistory history, PeerQuestions peers) :
         _ when query.IsLocal => context.May(Right.ClusterAction) ? ErrorCode.None : ErrorCode.ClusterAuthorizationFailed,
         HistoryKind.Memory when !context.May(Right.DescribeCluster) => ErrorCode.ClusterAuthorizationFailed,
         HistoryKind.Balancer when !context.May(Right.DescribeCluster) => ErrorCode.ClusterAuthorizationFailed,
+        HistoryKind.Disks when !context.May(Right.DescribeCluster) => ErrorCode.ClusterAuthorizationFailed,
         HistoryKind.Topic when !context.May(Right.DescribeTopic, query.Name) => ErrorCode.TopicAuthorizationFailed,
         HistoryKind.Appends when !context.May(Right.ReadTopic, query.Name) => ErrorCode.TopicAuthorizationFailed,
         HistoryKind.Group when !context.May(Right.DescribeGroup, query.Name) => ErrorCode.GroupAuthorizationFailed,

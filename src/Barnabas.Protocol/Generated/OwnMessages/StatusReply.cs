@@ -88,6 +88,8 @@ internal sealed class StatusReply : IMessageType<StatusReply>
 
         public List<ReportedProblem> Problems { get; set; } = [];
 
+        public List<DiskFigures> Disks { get; set; } = [];
+
         public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
         public void Decode(ref MessageReader reader, short version)
@@ -107,7 +109,19 @@ internal sealed class StatusReply : IMessageType<StatusReply>
             MirrorAgeMs = reader.ReadInt64();
             reader.ReadStringList(Unchecked, reader.ReadArrayLength(true, 1, "Unchecked"), true, "Unchecked");
             ReportedProblem.ReadList(ref reader, version, Problems, reader.ReadArrayLength(true, 16, "Problems"));
-            UnknownTaggedFields = reader.ReadTaggedFields();
+            for (uint left = reader.ReadUnsignedVarint(); left > 0; left--)
+            {
+                int tag = reader.ReadTag(out int end);
+                switch (tag)
+                {
+                    case 0:
+                        Disks = DiskFigures.ReadList(ref reader, version, null, reader.ReadArrayLength(true, 26, "Disks"))!;
+                        break;
+                    default:
+                        (UnknownTaggedFields ??= []).Add(reader.ReadUnknownTag(tag, end));
+                        break;
+                }
+            }
         }
 
         public void Encode(MessageWriter writer, short version)
@@ -127,7 +141,19 @@ internal sealed class StatusReply : IMessageType<StatusReply>
             writer.WriteInt64(MirrorAgeMs);
             writer.WriteStringList(Unchecked, true, false, "Unchecked");
             writer.WriteList(Problems, version, true, false, "Problems");
-            writer.WriteTaggedFields(UnknownTaggedFields);
+            int tags = UnknownTaggedFields?.Count ?? 0;
+            bool hasDisks = Disks.Count != 0;
+            tags += hasDisks ? 1 : 0;
+            writer.WriteUnsignedVarint((uint)tags);
+            int unknown = 0;
+            if (hasDisks)
+            {
+                unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 0);
+                int start = writer.BeginTag(0);
+                writer.WriteList(Disks, version, true, false, "Disks");
+                writer.EndTag(start);
+            }
+            writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);
         }
 
         internal static NodeReport Read(ref MessageReader reader, short version)
@@ -280,6 +306,60 @@ internal sealed class StatusReply : IMessageType<StatusReply>
         }
 
         internal static List<AffectedTopic>? ReadList(ref MessageReader reader, short version, List<AffectedTopic>? list, int count)
+        {
+            if (count < 0)
+            {
+                return null;
+            }
+
+            list = MessageReader.WithRoom(list, count);
+            for (; count > 0; count--)
+            {
+                list.Add(Read(ref reader, version));
+            }
+
+            return list;
+        }
+    }
+
+    public sealed class DiskFigures : IMessage
+    {
+        public string Path { get; set; } = "";
+
+        public double SyncsPerSecond { get; set; }
+
+        public double SyncMs { get; set; }
+
+        public double WaitMs { get; set; }
+
+        public List<RawTaggedField>? UnknownTaggedFields { get; set; }
+
+        public void Decode(ref MessageReader reader, short version)
+        {
+            Path = reader.ReadString(true, "Path");
+            SyncsPerSecond = reader.ReadFloat64();
+            SyncMs = reader.ReadFloat64();
+            WaitMs = reader.ReadFloat64();
+            UnknownTaggedFields = reader.ReadTaggedFields();
+        }
+
+        public void Encode(MessageWriter writer, short version)
+        {
+            writer.WriteString(Path, true, "Path");
+            writer.WriteFloat64(SyncsPerSecond);
+            writer.WriteFloat64(SyncMs);
+            writer.WriteFloat64(WaitMs);
+            writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal static DiskFigures Read(ref MessageReader reader, short version)
+        {
+            DiskFigures value = new();
+            value.Decode(ref reader, version);
+            return value;
+        }
+
+        internal static List<DiskFigures>? ReadList(ref MessageReader reader, short version, List<DiskFigures>? list, int count)
         {
             if (count < 0)
             {

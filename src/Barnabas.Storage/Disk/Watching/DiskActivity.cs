@@ -5,7 +5,7 @@ namespace Barnabas.Storage.Disk.Watching;
 /// clock out of each call, and a process that was paused does not blame its disks. Thread-safe.
 /// </summary>
 /// <param name="directory">The full path of the log directory.</param>
-/// <param name="time">For the <see cref="Pace"/>.</param>
+/// <param name="time">For the <see cref="Pace"/> and the <see cref="Syncs"/>.</param>
 internal sealed class DiskActivity(string directory, TimeProvider time)
 {
     /// <summary>Further calls are not watched. If the disk hangs, these show it.</summary>
@@ -38,6 +38,9 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
 
     /// <summary>Times the flushes that records wait for.</summary>
     public WritePace FlushPace { get; } = new(time);
+
+    /// <summary>The times of the syncs of files and directories that have returned.</summary>
+    public DurationTotals Syncs { get; } = new();
 
     /// <summary>The times from asking for a log's flush until the flush was done.</summary>
     public DurationTotals FlushWaits { get; } = new();
@@ -76,6 +79,9 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
 
         return default;
     }
+
+    /// <summary>Watches and times a sync until the result is disposed.</summary>
+    public SyncScope BeginSync(string path) => new(Begin(DiskCall.Sync, path), Syncs, time);
 
     /// <summary>Called once for each shared flush of a log. Takes no lock and allocates nothing.</summary>
     /// <param name="wait">The time from the first request for the flush until the flush was done.</param>
@@ -168,6 +174,17 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
     public readonly struct Scope(DiskActivity? activity, int index) : IDisposable
     {
         public void Dispose() => activity?.End(index);
+    }
+
+    public readonly struct SyncScope(Scope call, DurationTotals syncs, TimeProvider time) : IDisposable
+    {
+        private readonly long _began = time.GetTimestamp();
+
+        public void Dispose()
+        {
+            syncs.Add(time.GetElapsedTime(_began));
+            call.Dispose();
+        }
     }
 
     private struct Slot

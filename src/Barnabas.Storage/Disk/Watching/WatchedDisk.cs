@@ -120,7 +120,7 @@ internal sealed class WatchedDisk(IDisk disk, DiskWatch watch) : IDisk, ISuffixS
 
     public void SyncDirectory(string path)
     {
-        using DiskActivity.Scope call = Begin(DiskCall.Sync, path);
+        using DiskActivity.SyncScope call = watch.Of(path).BeginSync(path);
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
         disk.SyncDirectory(path);
 #pragma warning restore RS0030

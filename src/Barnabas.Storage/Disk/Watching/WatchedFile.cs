@@ -38,7 +38,7 @@ internal sealed class WatchedFile(IDiskFile file, string path, DiskActivity acti
 
     public void Flush()
     {
-        using DiskActivity.Scope call = activity.Begin(DiskCall.Sync, path);
+        using DiskActivity.SyncScope call = activity.BeginSync(path);
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
         file.Flush();
 #pragma warning restore RS0030
@@ -46,7 +46,7 @@ internal sealed class WatchedFile(IDiskFile file, string path, DiskActivity acti
 
     public void FlushData()
     {
-        using DiskActivity.Scope call = activity.Begin(DiskCall.Sync, path);
+        using DiskActivity.SyncScope call = activity.BeginSync(path);
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
         file.FlushData();
 #pragma warning restore RS0030
