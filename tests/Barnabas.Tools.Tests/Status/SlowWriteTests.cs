@@ -21,8 +21,8 @@ public sealed class SlowWriteTests
         string directory = cluster.Broker.Logs.Logs.First().Activity.Directory;
 
         await WriteAsync(slices: 8, syncMs: 300);
-        var problem = await person.SeesAmongOthersAsync("disk-slow", "which is slow");
-        Assert.Contains($"the disk of {directory} on node 1", $"{problem["text"]}");
+        var problem = await person.SeesAmongOthersAsync("disk-slow", "is slow");
+        Assert.Contains($"The disk of {directory} on node 1", $"{problem["text"]}");
         Assert.Matches(@"Writes wait [\d,]+ ms for their flush. A sync takes \d{3} ms, at [\d.]+ syncs a second", $"{problem}");
         await person.ReadsAsync("why partition orders-0", "problem disk-slow", $"the disk of {directory}: Writes wait", "The disk is slow.");
         Assert.Contains("WARNING disk-slow", await person.RunAsync("cluster status --wait 30s"));
@@ -64,7 +64,7 @@ public sealed class SlowWriteTests
             cluster.Time.Advance(Slice);
         }
 
-        var problem = await person.SeesAmongOthersAsync("disk-slow", "on node 2, which is at its limit");
+        var problem = await person.SeesAmongOthersAsync("disk-slow", "on node 2 is at its limit");
         Assert.Contains("IOPS", $"{problem["fix"]}");
         string disks = (await person.ReadsAsync("why disks", "broker 1", "broker 2")).Out;
         Assert.Matches("broker 1 .*No write has waited", disks);

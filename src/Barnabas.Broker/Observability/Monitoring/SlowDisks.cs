@@ -58,7 +58,7 @@ internal sealed partial class SlowDisks : BackgroundPart
         Declare("syncs", "Syncs of files and directories on the disk of a directory.", static disk => disk.Syncs.Count);
         Declare(
             "sync.time.ms",
-            "Milliseconds that those syncs took. Divide by the syncs for the time of one.",
+            "Milliseconds that syncs took. Divide by the syncs for the time of one.",
             static disk => (long)disk.Syncs.Sum.TotalMilliseconds);
         Declare(
             "flushes",
@@ -142,10 +142,10 @@ internal sealed partial class SlowDisks : BackgroundPart
 
     private Problem ProblemOf(Watched disk, FlushFigures figures)
     {
-        string waiting = $"Writes wait for the disk of {disk.Activity.Directory} on node {_node.Id}";
+        string subject = $"The disk of {disk.Activity.Directory} on node {_node.Id}";
         Problem problem = figures.Cause == WaitCause.Limit
-            ? ProblemKind.DiskSlow.Of($"{waiting}, which is at its limit.", LimitFix)
-            : ProblemKind.DiskSlow.Of($"{waiting}, which is slow.", LatencyFix);
+            ? ProblemKind.DiskSlow.Of($"{subject} is at its limit, so writes wait.", LimitFix)
+            : ProblemKind.DiskSlow.Of($"{subject} is slow, so writes wait.", LatencyFix);
         return problem with
         {
             Nodes = [_node.Id],
