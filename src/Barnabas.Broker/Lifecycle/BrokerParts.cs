@@ -81,6 +81,7 @@ internal sealed class BrokerParts
         var storage = parts.Add(new StoragePart(node, context));
         Storage = storage;
         var stalls = parts.Add(new StalledDisks(node, context.Watch, storage.Logs));
+        parts.Add(new SlowDisks(node, context.Watch, storage.Logs));
         if (node.Configuration.ZooKeeper.HasMetadataLog)
         {
             parts.Add(new MetadataDirectoryPart(node.Configuration, storage));
