@@ -98,6 +98,32 @@ public sealed class PowerCutTests
     }
 
     [Fact]
+    public void Flush_keeps_the_producers_of_a_log_that_retention_has_emptied()
+    {
+        for (int seed = 0; seed < 20; seed++)
+        {
+            var disk = new PowerCutDisk(TimeProvider.System);
+            disk.CreateDirectory("/topic-0");
+            disk.SyncDirectory("/");
+            PartitionLog log = Open(disk);
+            log.AppendAsLeader(Batch.Of(2, producerId: 7, epoch: 0, sequence: 0), 0);
+            log.Flush();
+            log.UpdateHighWatermark(2);
+            Assert.Equal(1, log.DeleteOldSegments(long.MaxValue / 2));
+            Assert.Equal(ErrorCode.None, log.Flush());
+
+            Assert.Single(Open(disk.AfterPowerCut(new Random(seed))).ActiveProducers());
+        }
+
+        static PartitionLog Open(PowerCutDisk disk) => PartitionLog.Open(new PartitionLogOptions
+        {
+            TopicPartition = new TopicPartition("topic", 0),
+            Directory = "/topic-0",
+            Context = new StorageContext(TimeProvider.System, new Random(1)) { Disk = disk, Background = static _ => { } },
+        });
+    }
+
+    [Fact]
     public void Compacted_log_gets_no_hole_that_would_pass_for_compaction()
     {
         for (int seed = 0; seed < 20; seed++)

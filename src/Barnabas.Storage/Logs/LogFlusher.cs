@@ -373,6 +373,12 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
     /// <summary>The indexes of the active segment need no sync, because a start after a crash rebuilds them.</summary>
     private bool TrySyncFiles(SegmentSet segments, bool hasNewRecords, int truncations)
     {
+        if (state.Sealed < segments.First.BaseOffset)
+        {
+            // Retention has removed the segment whose sealing would have synced this snapshot.
+            state.Snapshots.Sync(state.Syncer, segments.First.BaseOffset);
+        }
+
         for (int i = Math.Max(segments.Floor(state.Sealed), 0); i + 1 < segments.Count; i++)
         {
             if (!TrySeal(segments[i], truncations))
