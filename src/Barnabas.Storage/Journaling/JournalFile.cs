@@ -99,6 +99,7 @@ internal sealed class JournalFile(string directory, int size, LogSyncer syncer, 
         // The file comes last, because only its sync makes a name durable on Windows and macOS.
         syncer.SyncDirectory(directory);
         syncer.Sync(handle, Path);
+        ForgetPages(handle);
         return true;
     }
 
@@ -169,6 +170,7 @@ internal sealed class JournalFile(string directory, int size, LogSyncer syncer, 
         // The last rounds have overwritten the older records, except those at the end.
         int keptBytes = _mustErase ? 0 : _position;
         Erase(handle, keptBytes, Math.Max(_zerosFrom, _position));
+        ForgetPages(handle);
         DirtySince = keptBytes > 0 ? UsedSince : null;
         _zerosFrom = keptBytes;
         _mustErase = false;
@@ -190,6 +192,9 @@ internal sealed class JournalFile(string directory, int size, LogSyncer syncer, 
             handle.Dispose();
         }
     }
+
+    /// <summary>Nothing reads the file, and a small round costs more in the large pages that earlier writes have left.</summary>
+    private void ForgetPages(IDiskFile handle) => handle.DropFromCache(0, size);
 
     private void Erase(IDiskFile handle, int from, int end)
     {

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk.Watching;
+using Barnabas.Threading;
 
 namespace Barnabas.Storage.Journaling;
 
@@ -23,10 +24,20 @@ internal sealed class SharedFlush(DiskActivity disk, TimeProvider time)
     public void Complete(ErrorCode result)
     {
         disk.OnFlushWaited(time.GetElapsedTime(_asked));
-        foreach (TaskCompletionSource<ErrorCode> caller in _callers)
+        if (_callers is [var only])
         {
-            caller.SetResult(result);
+            only.SetResult(result);
+            return;
         }
+
+        // The responses to one connection then leave together, and a waiting consumer gets all the records at once.
+        var wakeUps = new WakeUps();
+        using (wakeUps.Gather())
+        {
+            _callers.ForEach(caller => caller.SetResult(result));
+        }
+
+        wakeUps.Release();
     }
 
     public void Fail(Exception failure) => _callers.ForEach(caller => caller.SetException(failure));
