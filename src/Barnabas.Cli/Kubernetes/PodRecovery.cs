@@ -38,6 +38,7 @@ internal sealed class PodRecovery(PodFiles files)
 
         string copy = Directory.CreateDirectory(MetadataLog.PathIn(directory)).FullName;
         File.Copy(Path.Combine(files.Data, MetaProperties.FileName), Path.Combine(directory, MetaProperties.FileName));
+        JournalGuard.Lower(FileDisk.Instance, new LogSyncer(FileDisk.Instance, directory), directory);
         foreach (string file in Directory.GetFiles(log))
         {
             File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));

@@ -56,12 +56,17 @@ internal sealed record MetaProperties(string ClusterId, int NodeId, Guid? Direct
         return new MetaProperties(clusterId, nodeId, directoryId) { IsOfZooKeeperMode = version == "0" };
     }
 
-    /// <summary>Writes the file of a directory. The directory's <see cref="JournalGuard"/> stays as it is.</summary>
+    /// <summary>
+    /// Writes the file of a directory. The directory's <see cref="JournalGuard"/> stays as it is. If the file was lost
+    /// beside a journal, the guard is raised again, because no replay applies an unguarded journal.
+    /// </summary>
     public void Write(IDisk disk, string directory)
     {
+        string path = Path.Combine(directory, FileName);
+        bool isGuarded = disk.FileExists(path) ? JournalGuard.IsRaised(disk, directory) : JournalRemains.HasFiles(disk, directory);
         var properties = new Dictionary<string, string>
         {
-            [VersionKey] = JournalGuard.IsRaised(disk, directory) ? Version + JournalGuard.Suffix : Version,
+            [VersionKey] = isGuarded ? Version + JournalGuard.Suffix : Version,
             ["cluster.id"] = ClusterId,
             [NodeKey] = NodeId.ToString(CultureInfo.InvariantCulture),
         };
@@ -70,6 +75,6 @@ internal sealed record MetaProperties(string ClusterId, int NodeId, Guid? Direct
             properties["directory.id"] = KafkaUuid.ToText(id);
         }
 
-        PropertiesFile.Write(disk, Path.Combine(directory, FileName), properties);
+        PropertiesFile.Write(disk, path, properties);
     }
 }

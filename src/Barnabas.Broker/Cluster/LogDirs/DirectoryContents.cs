@@ -3,6 +3,7 @@ using Barnabas.Raft.Log;
 using Barnabas.Raft.Quorum;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Journaling;
 using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.LogDirs;
@@ -26,6 +27,8 @@ internal sealed record DirectoryContents(string Path)
     public bool HasRestoreFile { get; init; }
 
     public bool HasReplacementMark { get; init; }
+
+    public bool HasJournal { get; init; }
 
     /// <summary>The name of one partition's directory; null if there is none.</summary>
     public string? Partition { get; init; }
@@ -55,6 +58,7 @@ internal sealed record DirectoryContents(string Path)
             HasMetadataLog = disk.DirectoryExists(MetadataLog.PathIn(path)),
             HasRestoreFile = files.Contains(RestoreFile),
             HasReplacementMark = files.Contains(ReplacementMark.FileName),
+            HasJournal = files.Any(static name => JournalFileName.Parse(name) is not null),
             Partition = directories.Where(IsPartition).Min(StringComparer.Ordinal),
             HasOtherData = directories.Concat(files).Any(IsData),
             WasInService = files.Contains(CreationFile) || WasClosedByBroker(disk, path, files),

@@ -101,7 +101,9 @@ internal static class StartRules
 
         if (facts.Directories.FirstOrDefault(directory => directory.ClusterId is null && HoldsData(directory)) is { } used)
         {
-            return $"{used.Path} holds data but no {MetaProperties.FileName}. If the directory belongs to this node, restore that file from a backup, or "
+            // A file without the guard would keep the journal from being applied.
+            string replay = used.HasJournal ? "first run `barnabas storage replay-journal`. Then " : "";
+            return $"{used.Path} holds data but no {MetaProperties.FileName}. If the directory belongs to this node, {replay}restore that file from a backup, or "
                 + "write the file again as docs/reference/data-directory.md describes. Otherwise set log.dirs to an empty directory.";
         }
 
