@@ -36,7 +36,7 @@ internal static class CommandCatalog
         // Kafka's tool, plus the commands for local and for secure clusters.
         "cluster" => new ClusterTool(static cluster => [.. LocalClusterTool.All(cluster), .. SecureClusterTool.All(cluster)]),
         "completion" => new CompletionTool(),
-        "dump-log" => new DumpLogTool(IsPublicKey),
+        "dump-log" => new DumpLogTool(IsPublicKey) { WarnOfLog = LeftJournal.WarnOfLog },
         "metadata-shell" => new MetadataShellTool(IsPublicKey),
         _ => ToolCatalog.Find(name),
     };

@@ -29,11 +29,13 @@ internal sealed class InfoTool : Tool
         string[] directories = NodeConfiguration.DirectoriesOf(NodeConfiguration.Load(run.Require(Config)));
         List<string> found = [];
         List<string> problems = [];
+        List<string> journals = [];
         MetaProperties? first = null;
-        var listing = new Listing("Log directories", "Directory", "Cluster Id", "Node Id", "Directory Id", "Problem");
+        var listing = new Listing(
+            "Log directories", "Directory", "Cluster Id", "Node Id", "Directory Id", "Problem", "Needs Replay");
         foreach (string directory in directories)
         {
-            var (meta, problem) = Look(directory, found);
+            var (meta, problem, journal) = Look(directory, found);
             problem ??= first is null || meta is null ? null
                 : meta.ClusterId != first.ClusterId ? "Mismatched cluster IDs between storage directories."
                 : meta.NodeId != first.NodeId ? "Mismatched node IDs between storage directories."
@@ -44,7 +46,14 @@ internal sealed class InfoTool : Tool
                 problems.Add(problem);
             }
 
-            listing.Add(directory, meta?.ClusterId, meta?.NodeId, meta?.DirectoryId is { } id ? KafkaUuid.ToText(id) : null, problem);
+            // A journal is no problem for our own start, and scripts format a node if this command fails.
+            if (journal is not null)
+            {
+                journals.Add(journal);
+            }
+
+            string? id = meta?.DirectoryId is { } known ? KafkaUuid.ToText(known) : null;
+            listing.Add(directory, meta?.ClusterId, meta?.NodeId, id, problem, journal is not null);
         }
 
         run.Results.Show(listing, writer =>
@@ -55,26 +64,29 @@ internal sealed class InfoTool : Tool
                 writer.WriteLines($"Found metadata: {Describe(first)}", "");
             }
 
+            WriteList(writer, journals.Count == 1 ? "Found journal:" : "Found journals:", journals);
             WriteList(writer, problems.Count == 1 ? "Found problem:" : "Found problems:", problems);
         });
         return Task.FromResult(problems.Count == 0 ? 0 : ToolRunner.Failure);
     }
 
-    private static (MetaProperties? Meta, string? Problem) Look(string directory, List<string> found)
+    private static (MetaProperties? Meta, string? Problem, string? Journal) Look(string directory, List<string> found)
     {
         if (!Directory.Exists(directory))
         {
-            return (null, File.Exists(directory) ? $"{directory} is not a directory" : $"{directory} does not exist");
+            return (null, File.Exists(directory) ? $"{directory} is not a directory" : $"{directory} does not exist", null);
         }
 
         found.Add(directory);
         try
         {
-            return MetaProperties.Read(FileDisk.Instance, directory) is { } meta ? (meta, null) : (null, $"{directory} is not formatted.");
+            return MetaProperties.Read(FileDisk.Instance, directory) is { } meta
+                ? (meta, null, LeftJournal.Describe(directory))
+                : (null, $"{directory} is not formatted.", LeftJournal.Describe(directory));
         }
         catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            return (null, $"Error loading {Path.Combine(directory, MetaProperties.FileName)}: {e.Message}");
+            return (null, $"Error loading {Path.Combine(directory, MetaProperties.FileName)}: {e.Message}", null);
         }
     }
 

@@ -24,6 +24,7 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind PartitionsOffline = Critical("partitions-offline");
     public static readonly ProblemKind PartitionsBelowMinIsr = Critical("partitions-below-min-isr");
     public static readonly ProblemKind RecordsSetAside = Critical("records-set-aside");
+    public static readonly ProblemKind JournalNotApplied = Critical("journal-not-applied");
     public static readonly ProblemKind TransactionStuck = Critical("transaction-stuck");
     public static readonly ProblemKind CertificateUnusable = Critical("certificate-unusable");
     public static readonly ProblemKind MetadataUnverified = Warning("metadata-unverified", blocksRestarts: true);

@@ -51,6 +51,9 @@ internal sealed class FileDisk : IDisk, ISuffixSearch
 
     public IDisposable? TryLock(string path) => Translated(path, FileLock.TryTake);
 
+    /// <inheritdoc cref="FileLock.IsTaken"/>
+    public static bool IsLocked(string path) => FileLock.IsTaken(path);
+
     public (long Total, long Usable) Space(string path)
     {
         var drive = new DriveInfo(path);

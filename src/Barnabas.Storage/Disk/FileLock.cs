@@ -59,6 +59,25 @@ internal sealed partial class FileLock : IDisposable
         }
     }
 
+    /// <summary>
+    /// Whether Barnabas holds the lock. Needs only the right to read the file, and creates none. On a network file
+    /// system, it may miss the lock.
+    /// </summary>
+    /// <exception cref="IOException">The disk has failed.</exception>
+    /// <exception cref="UnauthorizedAccessException">The file may not be read.</exception>
+    public static bool IsTaken(string path)
+    {
+        try
+        {
+            File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite).Dispose();
+            return false;
+        }
+        catch (IOException failure) when (failure is FileNotFoundException || IsHeld(failure.HResult))
+        {
+            return failure is not FileNotFoundException;
+        }
+    }
+
     public void Dispose()
     {
         // Closing is not enough while a child process that is just starting has a copy of the descriptor.

@@ -26,6 +26,9 @@ internal sealed class DumpLogTool(Predicate<string> isPublicKey) : Tool
         KeyDecoder, ValueDecoder, OffsetsDecoder, TransactionLogDecoder, ClusterMetadataDecoder, RemoteLogMetadataDecoder, ShareGroupStateDecoder,
     ];
 
+    /// <summary>Says why the files in a directory may be incomplete, or returns null. The executable knows journals.</summary>
+    internal Func<string, string?> WarnOfLog { get; init; } = static _ => null;
+
     internal Option<string?> Files { get; } = Flags.Text("--files", "f1,f2", "The files: .log, .checkpoint, .index, .timeindex, .txnindex, .snapshot.");
 
     internal Option<bool> PrintDataLog { get; } = Flags.Switch("--print-data-log", "Shows keys and values of records.");
@@ -75,6 +78,12 @@ internal sealed class DumpLogTool(Predicate<string> isPublicKey) : Tool
             VerifyOnly: run.Has(VerifyIndexOnly),
             SanityOnly: run.Has(IndexSanityCheck));
         var dump = new Dump(run);
+        var logs = files.Select(static file => Path.GetDirectoryName(Path.GetFullPath(file))).OfType<string>().Distinct();
+        foreach (string warning in logs.Select(WarnOfLog).OfType<string>().Distinct())
+        {
+            dump.ReportProblem("Warning:", warning, isError: false);
+        }
+
         foreach (string file in files)
         {
             run.Cancellation.ThrowIfCancellationRequested();

@@ -118,6 +118,26 @@ public sealed class NodeProblemTests
         await person.SeesNoProblemAsync();
     }
 
+    [Theory]
+    [InlineData(".rounds.skipped")]
+    [InlineData(".rounds.damaged")]
+    [InlineData(".skipped")]
+    public async Task A_kept_journal_is_reported_until_it_is_deleted(string ending)
+    {
+        var disk = new MemoryDisk(TimeProvider.System);
+        string address = $"127.0.0.1:{Ports.NextRow(1)}";
+        string kept = $"journal-{Guid.NewGuid():N}{ending}";
+        var person = new OnCall(address);
+        await using var node = await StartNodeAsync(disk, ["node.id=1", $"listeners=PLAINTEXT://{address}", "log.dirs=/data"]);
+        await person.SeesNoProblemAsync();
+
+        disk.ReplaceFile($"/data/{kept}", "");
+
+        await person.SeesAmongOthersAsync("journal-not-applied", kept);
+        disk.DeleteFile($"/data/{kept}");
+        await person.SeesNoProblemAsync();
+    }
+
     [Fact]
     public async Task Logs_of_other_software_are_unverified_on_a_new_disk_until_their_list_is_deleted()
     {

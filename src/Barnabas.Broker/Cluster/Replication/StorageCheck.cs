@@ -121,6 +121,7 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         }
 
         CheckUnverified(inspection, path);
+        CheckJournal(inspection, path);
         foreach (var kept in storage.Logs.Moving.Kept.In(path).Where(kept => MayBeLacking(kept, node) && Disk.DirectoryExists(kept.DirectoryPath)))
         {
             inspection.Report(SetAside(node, kept.DirectoryPath, kept.Partition, RecordsOfMove));
@@ -153,6 +154,22 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
             + "steps under logs-unverified in docs/reference/problems.md.");
         string list = $"The list is in {UnverifiedLogs.PathIn(directory)}";
         inspection.Report(problem with { Nodes = [inspection.NodeId], Partitions = partitions, Details = [list] });
+    }
+
+    private void CheckJournal(Inspection inspection, string directory)
+    {
+        if (JournalRemains.Kept(Disk, directory) is not [_, ..] files)
+        {
+            return;
+        }
+
+        Problem problem = ProblemKind.JournalNotApplied.Of(
+            $"Broker {inspection.NodeId} could not write all records of its journal into their segments. "
+            + "Partitions without another replica may lack acknowledged records.",
+            "Check the partitions as journal-not-applied in docs/reference/problems.md says. "
+            + "Then delete the file, or move it out of log.dirs. The node needs no restart.");
+        string[] details = [.. files.Take(Problem.MaxDetails).Select(static file => $"The broker keeps {file}")];
+        inspection.Report(problem with { Nodes = [inspection.NodeId], Details = details });
     }
 
     private void CheckStray(Inspection inspection, string stray, TopicPartition partition, string[] files)
