@@ -76,7 +76,7 @@ is_needed() {
         logrotate | zsh | fish) users=Tools.EndToEnd ;;
         original-awk) users=Scripts ;;
         python3-kazoo) users=Servers.EndToEnd ;;
-        krb5-* | *-gssapi*) users=Interop ;;
+        krb5-* | *-gssapi* | xfsprogs) users=Interop ;;
         seaweedfs | azurite) users='Interop|Servers.EndToEnd' ;;
         nodejs) users='Interop|Servers.EndToEnd|Console.EndToEnd|Site' ;;
         wine* | qemu-* | *-arm64-cross) users=Platforms ;;

@@ -6,7 +6,7 @@ system_packages=(
     postgresql mariadb-server-core original-awk
 )
 if [ $tier = storm ]; then
-    system_packages+=(bubblewrap buildah debootstrap docker-registry procps skopeo wine wine64 zip qemu-user-static libstdc++6-arm64-cross)
+    system_packages+=(bubblewrap buildah debootstrap docker-registry procps skopeo wine wine64 xfsprogs zip qemu-user-static libstdc++6-arm64-cross)
 fi
 
 # Whether what a package brings is there, from wherever.
@@ -27,6 +27,7 @@ is_there() {
         postgresql) compgen -G "/usr/lib/postgresql/*/bin/initdb" || command -v initdb ;;
         mariadb-server-core) [ -x /usr/sbin/mariadbd ] ;;
         logrotate) [ -x /usr/sbin/logrotate ] ;;
+        xfsprogs) command -v mkfs.xfs || [ -x /usr/sbin/mkfs.xfs ] ;;
         krb5-kdc) [ -x /usr/sbin/krb5kdc ] ;;
         krb5-admin-server) [ -x /usr/sbin/kadmin.local ] ;;
         libsasl2-modules-gssapi-mit) compgen -G "/usr/lib*/*/sasl2/libgssapiv2.so*" ;;

@@ -4,8 +4,8 @@ using Barnabas.Storage.Tests.CrashStates;
 namespace Barnabas.Apache.Tests.Logs;
 
 /// <summary>
-/// Apache Kafka opens our log directories after a clean stop and after a crash, and finds the flushed records. Its program reads
-/// lines of a topic's number, its cleanup policy and the log directories, and prints a line of <c>offset:epoch:kind</c> for each.
+/// Apache Kafka opens our log directories after a clean stop, and after a crash and the replay of the journal. It finds the flushed records.
+/// Its program reads lines of a topic's number, its cleanup policy and the log directories, and prints a line of <c>offset:epoch:kind</c> for each.
 /// </summary>
 public sealed class RollbackTests
 {
@@ -42,7 +42,9 @@ public sealed class RollbackTests
     private static string LineOf(CrashSample sample, string directory)
     {
         string policy = sample.Scenario.Config.IsCompacted ? "compact" : "delete";
-        return $"{sample.Ledger.Generation}\t{policy}\t{string.Join('\t', sample.WriteTo(directory))}\n";
+        string[] directories = sample.WriteTo(directory);
+        StorageProcess.ReplayJournals(directories);
+        return $"{sample.Ledger.Generation}\t{policy}\t{string.Join('\t', directories)}\n";
     }
 
     private static StoredBatch[] BatchesOf(string answer) =>

@@ -30,6 +30,10 @@ public sealed class CompactedTopicTests
             await WriteAsync(broker, written, batches: 35);
             await AwaitCompactedAsync(broker, written);
             await broker.KillAsync();
+            if (first == BrokerKind.Barnabas)
+            {
+                await broker.ReplayJournalAsync();
+            }
         }
 
         await using BrokerProcess other = new(second, directory.Path, s_settings);

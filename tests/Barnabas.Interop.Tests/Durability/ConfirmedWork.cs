@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
@@ -12,6 +13,7 @@ internal sealed class ConfirmedWork(string bootstrap, int partitions)
     public const string Payments = "payments";
 
     private const int Senders = 12;
+    private const int LargeBytes = 300 << 10;
 
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(2);
@@ -21,6 +23,9 @@ internal sealed class ConfirmedWork(string bootstrap, int partitions)
     private readonly ConcurrentQueue<long> _transactions = [];
     private long _lastNumber;
     private long _committedOffset;
+
+    /// <summary>Whether all records of one partition, and some of another, are too large for the journal.</summary>
+    public bool HasLargeRecords { get; init; }
 
     /// <summary>How often the slowest kind of client has succeeded.</summary>
     public long Progress => new[] { _acknowledged.Count, _read.Count, _transactions.Count, Volatile.Read(ref _committedOffset) }.Min();
@@ -59,10 +64,13 @@ internal sealed class ConfirmedWork(string bootstrap, int partitions)
     private Task SendAsync(CancellationToken stop) => WithProducerAsync(null, producer => Task.WhenAll(
         Enumerable.Range(0, Senders).Select(async sender =>
         {
-            while (true)
+            // Random bytes stay large after compression.
+            byte[] large = RandomNumberGenerator.GetBytes(LargeBytes);
+            for (int count = 0; ; count++)
             {
                 long number = Interlocked.Increment(ref _lastNumber);
-                var sent = await producer.SendAsync(new(Orders, null, number) { Partition = sender % partitions }, stop);
+                byte[]? key = HasLargeRecords && (sender == 0 || (sender == 1 && count % 3 == 0)) ? large : null;
+                var sent = await producer.SendAsync(new(Orders, key, number) { Partition = sender % partitions }, stop);
                 _acknowledged.Enqueue((sent.Partition, sent.Offset, number));
             }
         })));

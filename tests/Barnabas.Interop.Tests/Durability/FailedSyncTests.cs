@@ -12,14 +12,18 @@ public sealed class FailedSyncTests
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(2);
 
     [Theory]
-    [InlineData(SyncFault.IoError)]
-    [InlineData(SyncFault.NoSpace)]
-    public async Task Record_whose_sync_has_failed_is_not_acknowledged(int error)
+    [InlineData(SyncFault.IoError, false)]
+    [InlineData(SyncFault.IoError, true)]
+    [InlineData(SyncFault.NoSpace, false)]
+    [InlineData(SyncFault.NoSpace, true)]
+    public async Task Record_whose_sync_has_failed_is_not_acknowledged(int error, bool isTooLargeForJournal)
     {
         await using BrokerProcess broker = await StartAsync();
-        using SyncFault fault = Fail(broker.PartitionDirectory(Topic, 0), ".log", error);
+        using SyncFault fault = isTooLargeForJournal
+            ? Fail(broker.PartitionDirectory(Topic, 0), ".log", error)
+            : Fail(broker.DataDirectory, "journal-", error);
 
-        Assert.False(await IsAcknowledgedAsync(broker));
+        Assert.False(await IsAcknowledgedAsync(broker, isTooLargeForJournal ? 300 << 10 : 1));
 
         await AssertStopsUncleanlyAsync(broker, fault);
     }
@@ -67,12 +71,12 @@ public sealed class FailedSyncTests
         }
     }
 
-    private static async Task<bool> IsAcknowledgedAsync(BrokerProcess broker)
+    private static async Task<bool> IsAcknowledgedAsync(BrokerProcess broker, int bytes = 1)
     {
         try
         {
             await using var connection = await WireConnection.ConnectAsync(broker.Port);
-            ProduceResponse response = await connection.AskAsync(Batches.Request(Topic, Batches.Of("x")), 9);
+            ProduceResponse response = await connection.AskAsync(Batches.Request(Topic, Batches.Of(new string('x', bytes))), 9);
             return response.Responses[0].PartitionResponses[0].ErrorCode == ErrorCode.None;
         }
         catch (IOException)

@@ -3,25 +3,31 @@ using System.Runtime.InteropServices;
 
 namespace Barnabas.Interop.Tests.Durability;
 
-/// <summary>An ext4 file system in an image, which can lose all that the kernel has not written. It imitates no cache of a drive.</summary>
-internal sealed class LoopDisk : IAsyncDisposable
+/// <summary>A file system in an image, which can lose all that the kernel has not written. It imitates no cache of a drive.</summary>
+/// <param name="type">ext4 or xfs.</param>
+internal sealed class LoopDisk(string type) : IAsyncDisposable
 {
-    private const nuint Shutdown = 0x8004587D; // EXT4_IOC_SHUTDOWN
-    private const uint WithoutJournal = 2; // EXT4_GOING_FLAGS_NOLOGFLUSH
+    private const nuint Shutdown = 0x8004587D; // EXT4_IOC_SHUTDOWN and XFS_IOC_GOINGDOWN
+    private const uint WithoutJournal = 2; // GOING_FLAGS_NOLOGFLUSH of both
 
     private readonly TemporaryDirectory _work = new();
     private bool _isMounted;
 
     public string Path => System.IO.Path.Combine(_work.Path, "disk");
 
+    private bool IsExt4 => type == "ext4";
+
     private string Image => System.IO.Path.Combine(_work.Path, "disk.img");
 
     /// <summary>Skips the test where mounting is not allowed.</summary>
     public async Task CreateAsync()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Tool.OnPath("mkfs.ext4"), "There is no mkfs.ext4 here.");
+        Assert.SkipUnless(OperatingSystem.IsLinux() && Tool.OnPath($"mkfs.{type}"), $"There is no mkfs.{type} here.");
         Directory.CreateDirectory(Path);
-        (await Tool.RunAsync("mkfs.ext4", ["-q", "-E", "lazy_itable_init=1,lazy_journal_init=1", Image, "2G"])).Succeeded();
+        string[] arguments = IsExt4
+            ? ["-q", "-E", "lazy_itable_init=1,lazy_journal_init=1", Image, "2G"]
+            : ["-q", "-d", $"file,name={Image},size=2g"];
+        (await Tool.RunAsync($"mkfs.{type}", arguments)).Succeeded();
         ToolResult mounted = await MountAsync();
         Assert.SkipUnless(_isMounted, $"Mounting a loop device is not allowed: {mounted.Error.Trim()}");
     }
@@ -61,7 +67,7 @@ internal sealed class LoopDisk : IAsyncDisposable
 
     private async Task<ToolResult> MountAsync()
     {
-        ToolResult result = await Tool.RunAsync("mount", ["-o", "loop,noinit_itable", Image, Path]);
+        ToolResult result = await Tool.RunAsync("mount", ["-o", IsExt4 ? "loop,noinit_itable" : "loop", Image, Path]);
         _isMounted = result.ExitCode == 0;
         if (_isMounted)
         {

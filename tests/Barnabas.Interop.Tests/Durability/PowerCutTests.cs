@@ -6,19 +6,32 @@ namespace Barnabas.Interop.Tests.Durability;
 public sealed class PowerCutTests(ITestOutputHelper output)
 {
     private const int Cuts = 3;
+    private const int Partitions = 12;
     private const int SuccessesBetweenCuts = 30;
 
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(15);
+
+    public enum Load
+    {
+        /// <summary>All flushes use the journal.</summary>
+        Small,
+
+        /// <summary>Some flushes are too large for the journal.</summary>
+        Large,
+
+        /// <summary>Syncs are so slow that the journal's rounds overlap.</summary>
+        SlowSyncs,
+    }
+
+    public static MatrixTheoryData<string, short, Load> Cases => new(["ext4", "xfs"], [1, 3], Enum.GetValues<Load>());
 
     [Theory]
-    [InlineData(1, false)]
-    [InlineData(1, true)]
-    [InlineData(3, false)]
-    [InlineData(3, true)]
-    public async Task No_acknowledged_record_commit_or_transaction_is_lost(short nodes, bool hasJournal)
+    [MemberData(nameof(Cases))]
+    public async Task No_acknowledged_record_commit_or_transaction_is_lost(string fileSystem, short nodes, Load load)
     {
         Storm.Require();
-        LoopDisk[] disks = [.. Enumerable.Range(0, nodes).Select(static _ => new LoopDisk())];
+        LoopDisk[] disks = [.. Enumerable.Range(0, nodes).Select(_ => new LoopDisk(fileSystem))];
         try
         {
             foreach (LoopDisk disk in disks)
@@ -26,7 +39,7 @@ public sealed class PowerCutTests(ITestOutputHelper output)
                 await disk.CreateAsync();
             }
 
-            await RunAsync(disks, hasJournal);
+            await RunAsync(disks, load);
         }
         finally
         {
@@ -64,39 +77,56 @@ public sealed class PowerCutTests(ITestOutputHelper output)
     }
 
     private static bool UsesJournal(BrokerProcess node) =>
-        Directory.EnumerateFiles(Path.Combine(node.DataDirectory, $"{ConfirmedWork.Orders}-0"), "*.journal-*").Any();
+        Directory.EnumerateFiles(Path.Combine(node.DataDirectory, $"{ConfirmedWork.Payments}-0"), "*.journal-*").Any();
 
-    private async Task RunAsync(LoopDisk[] disks, bool hasJournal)
+    /// <summary>Only a process that is started under the filter can get slow syncs.</summary>
+    private static Task RestartAsync(Cluster cluster, Load load) => Task.WhenAll(cluster.Nodes.Select(
+        node => load == Load.SlowSyncs ? SyncFault.RunAsync(node.StartAsync).Unwrap() : node.StartAsync()));
+
+    private async Task RunAsync(LoopDisk[] disks, Load load)
     {
-        // A journal needs eight busy logs. The commits and the transactions have one each.
-        int partitions = hasJournal ? 12 : 2;
         await using Cluster cluster = await StartAsync(disks);
-        await cluster.CreateTopicAsync(cluster.Brokers[0], partitions, (short)disks.Length, ConfirmedWork.Orders);
-        await cluster.CreateTopicAsync(cluster.Brokers[0], partitions, (short)disks.Length, ConfirmedWork.Payments);
-        var work = new ConfirmedWork(cluster.Bootstrap, partitions);
+        await cluster.CreateTopicAsync(cluster.Brokers[0], Partitions, (short)disks.Length, ConfirmedWork.Orders);
+        await cluster.CreateTopicAsync(cluster.Brokers[0], Partitions, (short)disks.Length, ConfirmedWork.Payments);
+        var work = new ConfirmedWork(cluster.Bootstrap, Partitions) { HasLargeRecords = load == Load.Large };
+        using SyncFault? slow = load == Load.SlowSyncs ? SyncFault.Delay(IsOnDisks, SlowSync) : null;
+        if (slow is not null)
+        {
+            await Task.WhenAll(cluster.Nodes.Select(static node => node.KillAsync()));
+            await RestartAsync(cluster, load);
+            await slow.Hit.WaitAsync(Bound);
+        }
+
         for (int cut = 1; cut <= Cuts; cut++)
         {
-            await WorkUntilCutAsync(work, cluster, disks, hasJournal);
+            await WorkUntilCutAsync(work, cluster, disks);
             await Task.WhenAll(disks.Select(static disk => disk.RestorePowerAsync()));
             Array.ForEach(cluster.Brokers, ForgetEnds);
-            await Task.WhenAll(cluster.Nodes.Select(static node => node.StartAsync()));
+            if (cut == Cuts)
+            {
+                // After the other cuts, the start replays the journal.
+                await Task.WhenAll(cluster.Brokers.Select(static node => node.ReplayJournalAsync()));
+            }
+
+            await RestartAsync(cluster, load);
 
             await work.AssertNothingIsLostAsync();
             output.WriteLine($"Cut {cut}: {work}");
         }
+
+        bool IsOnDisks(string path) => disks.Any(disk => path.StartsWith(disk.Path, StringComparison.Ordinal));
     }
 
-    private static async Task WorkUntilCutAsync(ConfirmedWork work, Cluster cluster, LoopDisk[] disks, bool hasJournal)
+    private static async Task WorkUntilCutAsync(ConfirmedWork work, Cluster cluster, LoopDisk[] disks)
     {
         using var stop = new CancellationTokenSource();
         Task[] clients = work.Start(stop.Token);
         try
         {
-            await Poll.UntilAsync("all nodes use their journal", Bound, () => !hasJournal || cluster.Brokers.All(UsesJournal));
             long enough = work.Progress + SuccessesBetweenCuts;
             await Poll.UntilAsync("all clients succeed", Bound, () => work.Progress >= enough || clients.Any(static one => one.IsFaulted));
             Assert.All(clients, static client => Assert.False(client.IsFaulted, client.Exception?.ToString()));
-            Assert.All(cluster.Brokers, node => Assert.Equal(hasJournal, UsesJournal(node)));
+            Assert.All(cluster.Brokers, static node => Assert.True(UsesJournal(node)));
 
             // The processes end first, so that none of them reacts to the errors of its disk.
             await Task.WhenAll(cluster.Nodes.Select(static node => node.KillAsync()));

@@ -75,6 +75,10 @@ public sealed class SharedDirectoryTests(SharedTools tools) : IClassFixture<Shar
             }
 
             await RestartTests.EndAsync(broker, ending);
+            if (kind == BrokerKind.Barnabas && ending == RestartTests.Ending.Killed)
+            {
+                await broker.ReplayJournalAsync();
+            }
         }
     }
 

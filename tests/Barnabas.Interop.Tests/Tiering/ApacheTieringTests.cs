@@ -32,6 +32,7 @@ public sealed class ApacheTieringTests(ITestOutputHelper output)
             // Apache's controller then replays a jump of the leader epochs, and its broker reads segments from both sides of it.
             await ContinueAsync(BrokerKind.Barnabas);
             await broker.KillAsync();
+            await broker.ReplayJournalAsync();
             await ContinueAsync(BrokerKind.Apache44);
             await broker.StopAsync();
             await ContinueAsync(BrokerKind.Barnabas);

@@ -126,6 +126,11 @@ internal sealed class CrashingCluster : IAsyncDisposable
     public async Task ReplaceAsync(int id, BrokerKind kind)
     {
         await _nodes[id - 1].KillAsync();
+        if (kind != BrokerKind.Barnabas)
+        {
+            await _nodes[id - 1].ReplayJournalAsync();
+        }
+
         _nodes[id - 1].Kind = kind;
         await _nodes[id - 1].StartAsync();
     }

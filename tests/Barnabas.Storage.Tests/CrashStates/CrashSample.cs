@@ -15,7 +15,7 @@ internal sealed record CrashSample(string Name, Scenario Scenario, DiskState Dis
             foreach (Operation operation in scenario.Operations.Where(static operation => operation != Operation.LoseCheckpoints))
             {
                 List<Machine.Moment> moments = [];
-                new Machine(scenario, countsJournal: false).Run(operation, moments: moments);
+                new Machine(scenario).Run(operation, moments: moments);
                 for (int i = 0; i < perOperation; i++)
                 {
                     Machine.Moment moment = moments[random.Next(moments.Count)];

@@ -12,7 +12,6 @@ internal sealed class Machine
     private static readonly CompactionOptions SmallCompaction = new() { KeyTableBytes = 4096, BufferBytes = 1024 };
 
     private readonly Scenario _scenario;
-    private readonly bool _countsJournal;
     private CrashDisk _disk = new(DiskState.Empty);
     private StorageProcess? _process;
     private Fault _fault;
@@ -21,10 +20,8 @@ internal sealed class Machine
     private int _starts;
 
     /// <param name="scenario">The settings and the first operations.</param>
-    /// <param name="countsJournal">False if other software will open the disk, so that only synced segments count as durable.</param>
-    public Machine(Scenario scenario, bool countsJournal = true)
+    public Machine(Scenario scenario)
     {
-        _countsJournal = countsJournal;
         _scenario = scenario;
         Start(DiskState.Empty);
         foreach (Operation operation in scenario.Setup)
@@ -195,7 +192,7 @@ internal sealed class Machine
         }
 
         // The log's own claim is a promise too: the broker acknowledges records by it.
-        Current = Current with { Durable = Math.Max(Current.Durable, _countsJournal ? Log.DurableEnd : Log.RecoveryPoint) };
+        Current = Current with { Durable = Math.Max(Current.Durable, Log.DurableEnd) };
     }
 
     private void Adopt()
@@ -249,7 +246,7 @@ internal sealed class Machine
     private void AwaitFlush()
     {
         Require(_process!.AwaitFlush());
-        Current = Current with { Durable = _countsJournal ? Current.End : Current.Durable };
+        Current = Current with { Durable = Current.End };
         Settle();
     }
 
@@ -282,7 +279,7 @@ internal sealed class Machine
         Follow();
         Task<ErrorCode> flush = _process!.BeginFlush();
         _process.RunFlushes();
-        if (flush is { IsCompletedSuccessfully: true, Result: ErrorCode.None } && _countsJournal)
+        if (flush is { IsCompletedSuccessfully: true, Result: ErrorCode.None })
         {
             Current = Current with { Durable = Current.End };
         }

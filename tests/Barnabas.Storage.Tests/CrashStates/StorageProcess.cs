@@ -77,6 +77,10 @@ internal sealed class StorageProcess
     /// <summary>Counts the topics that have had the partition's name, from 1. Returns 0 for a log without a topic id.</summary>
     public static int GenerationOf(PartitionLog? log) => log is null ? 0 : log.TopicId.ToByteArray()[^1];
 
+    /// <summary>Prepares real log directories for other software, as <c>storage replay-journal</c> does.</summary>
+    public static void ReplayJournals(string[] directories) =>
+        OfflineReplay.Run(directories, new StorageContext(Clock, new Random(1)) { Journal = SmallJournal });
+
     public static Guid TopicIdOf(int generation) => new(0x0c0ffee0, 0, 0, 0, 0, 0, 0, 0, 0, 0, (byte)generation);
 
     /// <summary>Makes the log that of a topic, as the metadata would. Deletes a log or a copy of an earlier topic.</summary>

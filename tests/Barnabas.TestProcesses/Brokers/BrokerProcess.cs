@@ -123,6 +123,13 @@ public sealed class BrokerProcess : IAsyncDisposable
         }
     }
 
+    /// <summary>The step that other software needs after one of our nodes was killed. Does nothing after a clean stop.</summary>
+    public async Task ReplayJournalAsync()
+    {
+        string[] settings = ["--override", $"log.dirs={DataDirectory}"];
+        (await Tool.RunAsync(Executable(), ["storage", "replay-journal", .. settings])).Succeeded();
+    }
+
     /// <summary>Runs one of our tools with this node's configuration file as <c>--command-config</c>.</summary>
     public Task<ToolResult> ToolAsync(string tool, params string[] arguments) =>
         Tool.RunAsync(Executable(), [tool, "--command-config", WriteConfiguration(), .. arguments]);
