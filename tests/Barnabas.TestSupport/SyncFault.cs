@@ -27,11 +27,11 @@ public sealed class SyncFault : IDisposable
 
     private readonly Func<string, bool> _isMeant;
     private readonly int _error;
-    private readonly TimeSpan? _delay;
+    private readonly Func<string, Task>? _delay;
     private readonly TaskCompletionSource _hit = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new();
 
-    private SyncFault(Func<string, bool> isMeant, int error, TimeSpan? delay = null)
+    private SyncFault(Func<string, bool> isMeant, int error, Func<string, Task>? delay = null)
     {
         _isMeant = isMeant;
         _error = error;
@@ -46,8 +46,8 @@ public sealed class SyncFault : IDisposable
 
     public static SyncFault Hold(Func<string, bool> isMeant) => new(isMeant, error: 0);
 
-    /// <summary>Imitates a slow volume that runs any number of syncs at once.</summary>
-    public static SyncFault Delay(Func<string, bool> isMeant, TimeSpan delay) => new(isMeant, error: 0, delay);
+    /// <summary>Holds each call until the task for its path has ended. One thread asks for these tasks, in the order of the calls.</summary>
+    public static SyncFault Delay(Func<string, bool> isMeant, Func<string, Task> delay) => new(isMeant, error: 0, delay);
 
     /// <summary>Leaves syncs alone, and makes the reads that must not wait return 0.</summary>
     public static SyncFault EmptyReads(Func<string, bool> isMeant) => new(isMeant, EmptyRead);
@@ -156,12 +156,7 @@ public sealed class SyncFault : IDisposable
                 int error => (uint)-error,
             };
             long[] response = [call[0], 0, outcome];
-            Task released = fault switch
-            {
-                { _delay: { } delay } => Task.Delay(delay),
-                { _error: 0 } => fault._ended.Task,
-                _ => Task.CompletedTask,
-            };
+            Task released = fault is { _error: 0 } ? fault._delay?.Invoke(path) ?? fault._ended.Task : Task.CompletedTask;
             _ = released.ContinueWith(_ => Ioctl(listener, Respond, response), TaskContinuationOptions.ExecuteSynchronously);
         }
     }

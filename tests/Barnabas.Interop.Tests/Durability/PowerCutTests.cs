@@ -89,7 +89,7 @@ public sealed class PowerCutTests(ITestOutputHelper output)
         await cluster.CreateTopicAsync(cluster.Brokers[0], Partitions, (short)disks.Length, ConfirmedWork.Orders);
         await cluster.CreateTopicAsync(cluster.Brokers[0], Partitions, (short)disks.Length, ConfirmedWork.Payments);
         var work = new ConfirmedWork(cluster.Bootstrap, Partitions) { HasLargeRecords = load == Load.Large };
-        using SyncFault? slow = load == Load.SlowSyncs ? SyncFault.Delay(IsOnDisks, SlowSync) : null;
+        using SyncFault? slow = load == Load.SlowSyncs ? SyncFault.Delay(IsOnDisks, static _ => Task.Delay(SlowSync)) : null;
         if (slow is not null)
         {
             await Task.WhenAll(cluster.Nodes.Select(static node => node.KillAsync()));
