@@ -29,7 +29,8 @@ public sealed class StartTests
         await site.StartNodeAsync("a");
         await site.StartNodeAsync("b", "broker.id=-1");
         Assert.Equal([1001, 1002], (await site.StartNodeAsync("a")).Image.Cluster.Brokers.Keys);
-        Assert.Superset(new HashSet<string> { "version=0", "broker.id=1001" }, File.ReadLines(site.DirectoryOf("a/meta.properties")).ToHashSet());
+        HashSet<string> lines = ["version=0 after barnabas storage replay-journal", "broker.id=1001"];
+        Assert.Superset(lines, File.ReadLines(site.DirectoryOf("a/meta.properties")).ToHashSet());
     }
 
     [Theory]

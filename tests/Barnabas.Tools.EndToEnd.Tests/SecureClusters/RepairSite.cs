@@ -106,6 +106,9 @@ internal sealed class RepairSite : IAsyncDisposable
     public async Task FormatAsync(int node, string flags) =>
         (await RealTool.RunAsync($"storage format -t {ClusterId} -c {FileOf(node)} {flags}".TrimEnd())).Succeeded();
 
+    public async Task ReplayJournalAsync(int node) =>
+        (await RealTool.RunAsync($"storage replay-journal -c {FileOf(node)}")).Succeeded();
+
     public Task<ToolResult> RecoverAsync(int node) => RealTool.RunAsync($"storage recover-quorum -c {FileOf(node)} --execute");
 
     public Task ResumeRetentionAsync() => RunAsync("configs", $"{Admin} --alter --broker-defaults --delete-config barnabas.log.cleanup.paused");

@@ -92,7 +92,7 @@ public sealed class RepairTests
 
         site.Executable = earlier;
         await site.CutPowerAsync(3);
-        (await RealTool.RunAsync($"storage replay-journal --config {site.FileOf(3)}")).Succeeded();
+        await site.ReplayJournalAsync(3);
         await site.StartAsync(3);
         await site.RestartAsync(2);
         await site.RestartAsync(1);
