@@ -1,4 +1,5 @@
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Storage.Directories;
 using Barnabas.ZooKeeper.Wire;
 
 namespace Barnabas.Broker.Tests.ZooKeeperMode;
@@ -29,8 +30,10 @@ public sealed class StartTests
         await site.StartNodeAsync("a");
         await site.StartNodeAsync("b", "broker.id=-1");
         Assert.Equal([1001, 1002], (await site.StartNodeAsync("a")).Image.Cluster.Brokers.Keys);
-        HashSet<string> lines = ["version=0 after barnabas storage replay-journal", "broker.id=1001"];
-        Assert.Superset(lines, File.ReadLines(site.DirectoryOf("a/meta.properties")).ToHashSet());
+
+        // The journal's guard is raised in the background.
+        HashSet<string> lines = [.. File.ReadLines(site.DirectoryOf("a/meta.properties")).Select(JournalGuard.Unguarded)];
+        Assert.Superset(new HashSet<string> { "version=0", "broker.id=1001" }, lines);
     }
 
     [Theory]
