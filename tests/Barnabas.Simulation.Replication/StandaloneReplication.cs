@@ -28,6 +28,7 @@ internal static class StandaloneReplication
         Hurry = static _ => { },
         Remind = static (_, _) => { },
         Checks = new FollowerChecks(),
+        CatchUpFlushes = new CatchUpFlushes(threads, time),
         OnRefused = static _ => { },
         OnDamaged = static _ => { },
         IsWithdrawn = static _ => false,

@@ -181,7 +181,11 @@ internal sealed class BrokerParts
             node, producers.RefreshAsync, groups.Coordinator.Memory!.RefreshAsync, transactions.Coordinator.Memory!.RefreshAsync));
         parts.Add(new UsersPart(users, metadata.Image));
         parts.Add(new StatusPart(node, links, metadata.Source, replication.Partitions));
-        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers) { Tiering = tiering?.Report });
+        Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers)
+        {
+            Partitions = replication.Partitions,
+            Tiering = tiering?.Report,
+        });
 
         metadata.Subscribe(parts.Parts);
         Handlers = new(

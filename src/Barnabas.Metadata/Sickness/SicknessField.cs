@@ -10,6 +10,9 @@ namespace Barnabas.Metadata.Sickness;
 internal readonly record struct Vitals(int IntervalMs, int WriteMs = Vitals.Unknown, int FlushMs = Vitals.Unknown, int PauseMs = Vitals.Unknown)
 {
     public const int Unknown = -1;
+
+    /// <summary>The time from one completed sync to the next. See <see cref="SyncQueue"/>.</summary>
+    public int SyncStepMs { get; init; } = Unknown;
 }
 
 /// <summary>The election that has taken a partition from a sick broker.</summary>
@@ -44,6 +47,7 @@ internal static class SicknessField
         writer.WriteInt32(vitals.WriteMs);
         writer.WriteInt32(vitals.FlushMs);
         writer.WriteInt32(vitals.PauseMs);
+        writer.WriteInt32(vitals.SyncStepMs);
         return [.. others ?? [], new RawTaggedField(Tag, writer.WrittenSpan.ToArray())];
     }
 
@@ -90,7 +94,10 @@ internal static class SicknessField
         }
 
         var reader = new MessageReader(found.Data);
-        return new Vitals(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
+        var vitals = new Vitals(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
+
+        // During a rolling upgrade, a broker may not send the step.
+        return reader.Remaining > 0 ? vitals with { SyncStepMs = reader.ReadInt32() } : vitals;
     }
 
     /// <inheritdoc cref="VitalsIn"/>

@@ -28,6 +28,7 @@ internal static class ExtensionTags
     public const int DeletedBelow = 0xBA5A;
     public const int Sickness = 0xBA5B;
     public const int RestorePoint = 0xBA5C;
+    public const int FlushDelay = 0xBA5D;
     public const int TopicCondition = 0xBA60;
     public const int TopicInheritance = 0xBA61;
     public const int TopicOrigin = 0xBA67;

@@ -5,6 +5,7 @@ using Barnabas.Metadata.Control.Cluster;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Sickness;
+using Barnabas.Protocol.Wire;
 using Barnabas.Raft.Quorum;
 
 namespace Barnabas.Broker.Tests.Membership;
@@ -84,6 +85,37 @@ public sealed class SickBrokersTests
         }
 
         Assert.Equal(isSick ? [(3, Symptom.SlowFlushes)] : [], _brokers.All.Select(static sick => (sick.Id, sick.Symptom)));
+    }
+
+    [Theory]
+    [InlineData(1300, 20, 20, false)]
+    [InlineData(500, 8, 1, false)]
+    [InlineData(4000, 20, Vitals.Unknown, false)]
+    [InlineData(100, 25, 5, true)]
+    [InlineData(1300, 200, 20, true)]
+    [InlineData(4000, 4000, Vitals.Unknown, true)]
+    public void Slow_flushes_make_a_broker_sick_only_if_its_disk_completes_syncs_slowly(int ownMs, int stepMs, int othersMs, bool isSick)
+    {
+        var signs = new VitalSigns(heartbeatIntervalMs: 500);
+        Vitals other = Well with { FlushMs = othersMs };
+
+        for (int second = 0; second < 12; second++)
+        {
+            Vitals own = signs.Sample(_now, signs.WaitMs, writeMs: 0, ownMs, syncStepMs: stepMs);
+            Run(1, other, other, SicknessField.VitalsIn(SicknessField.With(null, own)));
+        }
+
+        Assert.Equal(isSick, _brokers.IsSick(3));
+    }
+
+    [Fact]
+    public void A_broker_that_sends_no_step_is_judged_by_its_flushes()
+    {
+        var field = SicknessField.With(null, Well with { FlushMs = 150, SyncStepMs = 1 })[0];
+
+        Run(3, Well, Well, SicknessField.VitalsIn([new RawTaggedField(field.Tag, field.Data[..^sizeof(int)])]));
+
+        Assert.True(_brokers.IsSick(3));
     }
 
     [Fact]

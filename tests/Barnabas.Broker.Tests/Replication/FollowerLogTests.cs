@@ -344,6 +344,26 @@ public sealed class FollowerLogTests : IDisposable
     }
 
     [Fact]
+    public void Leader_hears_of_a_long_flush_although_there_is_nothing_to_fetch()
+    {
+        _plan.Add(FollowerLog.Begin(_partition, Epoch));
+        List<long> reportedAtMs = [];
+
+        for (long nowMs = 0; nowMs < 10_000; nowMs = _plan.NextDueMs!.Value)
+        {
+            Assert.Null(_plan.Next(nowMs, isFlushing: static _ => true));
+            if (_plan.NextReport(nowMs) is { } report)
+            {
+                Assert.Equal((0, -1, nowMs), (report.Topics.Count, report.SessionEpoch, _plan.LongestFlushWait!.Value.Ms));
+                reportedAtMs.Add(nowMs);
+            }
+        }
+
+        Assert.InRange(reportedAtMs[0], 100, 125);
+        Assert.All(reportedAtMs.Zip(reportedAtMs.Skip(1)), static pair => Assert.InRange(pair.Second - pair.First, 100, 500));
+    }
+
+    [Fact]
     public async Task New_leader_flushes_records_before_it_commits_them()
     {
         AppendWithoutDueFlush();

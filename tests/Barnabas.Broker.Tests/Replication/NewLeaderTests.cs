@@ -87,6 +87,31 @@ public sealed class NewLeaderTests : IDisposable
         Assert.Equal(10, _partition.OffsetFor(-1, IsolationLevel.ReadUncommitted).Offset);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void Consumer_waits_for_the_commit_of_the_inherited_records(long offset)
+    {
+        Assert.True(_partition.IsCommittingInherited);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Fetch(Consumer, offset).Error);
+        FetchPartitionResult early = Fetch(Consumer, offset, rack: "");
+        Assert.Equal((ErrorCode.OffsetNotAvailable, -1, true), (early.Error, early.HighWatermark, early.AwaitsCommit));
+
+        Fetch(2, 10);
+        Assert.False(_partition.IsCommittingInherited);
+        Assert.Equal(10, Fetch(Consumer, offset).HighWatermark);
+    }
+
+    [Fact]
+    public void Partition_below_its_minimum_serves_its_committed_records_but_reports_no_end()
+    {
+        _partition.Configure(_partition.Log.Config, minInSyncReplicas: 3);
+
+        Assert.False(_partition.IsCommittingInherited);
+        Assert.Equal(ErrorCode.None, Fetch(Consumer, 0, rack: "").Error);
+        Assert.Equal(ErrorCode.OffsetNotAvailable, Fetch(Consumer, 5, rack: "").Error);
+    }
+
     [Fact]
     public void Only_the_leader_sends_consumers_elsewhere_and_only_to_replicas_in_sync()
     {

@@ -12,6 +12,7 @@ public sealed class SickFollowerTests
     private const int RoundMs = 200;
     private const long MaxLag = 600_000;
     private const int Never = -1;
+    private const int OwnFlushMs = 20;
 
     private readonly Dictionary<int, long> _epochs = new() { [1] = 10, [2] = 20, [3] = 30 };
     private readonly Dictionary<int, string> _racks = [];
@@ -42,6 +43,46 @@ public sealed class SickFollowerTests
         Assert.Equal([1, 2], Isr());
         Run(1400, third: 1);
         Assert.Equal([1, 2, 3], Isr());
+    }
+
+    [Theory]
+    [InlineData(OwnFlushMs, true)]
+    [InlineData(10 * OwnFlushMs, false)]
+    public void A_follower_with_a_queue_of_syncs_stays_unless_its_disk_is_slower_than_the_leaders(int stepMs, bool stays)
+    {
+        Run(2000, third: 1);
+
+        RunWithQueue(15_000, stepMs);
+        Run(2000, third: 1);
+
+        Assert.Equal(stays, _partitionEpoch == 1);
+    }
+
+    [Fact]
+    public void A_follower_leaves_if_it_falls_silent_during_its_queue()
+    {
+        Run(2000, third: 1);
+        RunWithQueue(5000, OwnFlushMs);
+
+        Run(2400, third: Never);
+
+        Assert.Equal([1, 2], Isr());
+    }
+
+    [Theory]
+    [InlineData(150, true)]
+    [InlineData(10, false)]
+    public void A_queue_excuses_only_the_delay_that_it_causes(int waitMs, bool stays)
+    {
+        Run(2000, third: 1);
+
+        for (int round = 0; round < 25; round++)
+        {
+            _links.OnFlushDelay(3, new FlushDelay(waitMs, OwnFlushMs));
+            Run(RoundMs, third: 160);
+        }
+
+        Assert.Equal(stays, _leader.Isr.Contains(3));
     }
 
     [Fact]
@@ -209,7 +250,18 @@ public sealed class SickFollowerTests
 
             _now = began + RoundMs;
             _leader.SampleFollowers(_now);
-            _links.Review(_checks, new PartitionTable(), _now, wasPaused: false);
+            _links.Review(_checks, new PartitionTable(), _now, wasPaused: false, OwnFlushMs);
+        }
+    }
+
+    /// <summary>Broker 3 confirms nothing, and says why in every second round.</summary>
+    private void RunWithQueue(int durationMs, int stepMs)
+    {
+        for (int waitedMs = 0; waitedMs < durationMs; waitedMs += 2 * RoundMs)
+        {
+            Run(RoundMs, third: Never);
+            _links.OnFlushDelay(3, FlushDelay.In(new FlushDelay(waitedMs + RoundMs, stepMs).ToFields())!.Value);
+            Run(RoundMs, third: Never);
         }
     }
 

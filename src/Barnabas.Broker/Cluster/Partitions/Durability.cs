@@ -18,7 +18,7 @@ internal static class Durability
     }
 
     /// <summary>Flushes a log in the background, and calls <paramref name="then"/> if that succeeds. Reports its exceptions as failures of the log.</summary>
-    public static async Task FlushAsync(PartitionLog log, Action then)
+    public static async Task FlushAsync(PartitionLog log, Action then, Action onFailure)
     {
         try
         {
@@ -26,9 +26,14 @@ internal static class Durability
             {
                 then();
             }
+            else
+            {
+                onFailure();
+            }
         }
         catch (Exception failure)
         {
+            onFailure();
             log.ReportFailure("Committing the records of an earlier leader", failure);
         }
     }

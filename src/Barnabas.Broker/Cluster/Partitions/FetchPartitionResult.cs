@@ -45,6 +45,9 @@ internal readonly record struct FetchPartitionResult(
     /// <inheritdoc cref="Partitions.PartitionRead.AwaitsStore"/>
     internal bool AwaitsStore { get; init; }
 
+    /// <summary>Whether the error ends when the leader has committed its inherited records, so that a long poll should go on.</summary>
+    internal bool AwaitsCommit { get; init; }
+
     public static FetchPartitionResult Failed(ErrorCode error) =>
         new(error, UnknownOffset, UnknownOffset, UnknownOffset, RecordData.Empty);
 }

@@ -23,7 +23,14 @@ internal sealed class FollowerLink(int brokerId, long epoch)
     /// <summary>A symptom counts as present for this long. That also bridges a change of the active controller.</summary>
     private const long SymptomLastsMs = 5000;
 
+    /// <summary>A follower repeats its <see cref="FlushDelay"/> at least three times within this time.</summary>
+    private const long QueueLastsMs = 1500;
+
     private readonly Probation _probation = new();
+
+    /// <summary>The recent waits of the broker's flushes that only a queue has caused.</summary>
+    private readonly Queue<(int WaitMs, long AtMs)> _queueWaits = new();
+    private long _queueWaitMs;
     private Round _round;
     private double? _usualMs;
     private double _lateRounds;
@@ -39,7 +46,7 @@ internal sealed class FollowerLink(int brokerId, long epoch)
     /// <summary>Adds a partition's sample, with the delay of its quickest other follower.</summary>
     public void Observe(in CopyDelay delay, long othersMs)
     {
-        double allowedMs = Factor * Math.Max(othersMs, _usualMs ?? 0);
+        double allowedMs = Factor * Math.Max(Math.Max(othersMs, _queueWaitMs), _usualMs ?? 0);
         _round.Samples++;
         _round.TotalMs += delay.Ms;
         _round.Late += delay.Ms >= MinDelayMs + allowedMs ? 1 : 0;
@@ -49,6 +56,13 @@ internal sealed class FollowerLink(int brokerId, long epoch)
 
     /// <summary>The broker is catching up with a partition, and its large fetches may delay the others.</summary>
     public void ObserveCatchUp() => _round.IsCatchingUp = true;
+
+    /// <summary>Allows for the time that the broker's flushes have waited behind other syncs. Call it before the round's samples.</summary>
+    public void OnQueued(int waitMs, long nowMs)
+    {
+        _queueWaits.Enqueue((waitMs, nowMs));
+        _queueWaitMs = Math.Max(_queueWaitMs, waitMs);
+    }
 
     /// <summary>Takes the controller's verdict, which has the better evidence.</summary>
     public void OnReported(SickBroker sick, long atMs) => _reported = (sick, atMs);
@@ -63,6 +77,12 @@ internal sealed class FollowerLink(int brokerId, long epoch)
         }
 
         _round = default;
+        while (_queueWaits.TryPeek(out var oldest) && nowMs - oldest.AtMs >= QueueLastsMs)
+        {
+            _queueWaits.Dequeue();
+            _queueWaitMs = _queueWaits.Count == 0 ? 0 : _queueWaits.Max(static wait => wait.WaitMs);
+        }
+
         SickBroker? reported = nowMs - _reported?.AtMs < SymptomLastsMs ? _reported!.Value.Sign : null;
         SickBroker? seen = _probation.IsRunning(nowMs) ? _seen!.Value.Sign with { IsRecovering = nowMs - _seen.Value.AtMs >= SymptomLastsMs } : null;
         SickBroker? verdict = reported is { IsRecovering: true } && seen is { IsRecovering: false } ? seen : reported ?? seen;

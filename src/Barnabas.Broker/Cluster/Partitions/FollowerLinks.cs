@@ -14,6 +14,9 @@ internal sealed class FollowerLinks(Func<int, long?> activeEpochOf)
     private volatile ImmutableSortedDictionary<int, SickBroker> _sick = ImmutableSortedDictionary<int, SickBroker>.Empty;
     private Report? _report;
 
+    /// <summary>The followers' longest waits since the last review, each with the shortest step. Guarded by itself.</summary>
+    private readonly SortedDictionary<int, FlushDelay> _delays = [];
+
     /// <summary>The brokers that are sick or on probation, by id. This broker and fenced ones may be among them.</summary>
     public ImmutableSortedDictionary<int, SickBroker> Sick => _sick;
 
@@ -22,12 +25,39 @@ internal sealed class FollowerLinks(Func<int, long?> activeEpochOf)
     /// <summary>Takes the controller's verdicts for the next review.</summary>
     public void OnReported(IReadOnlyList<SickBroker> sick, long nowMs) => Volatile.Write(ref _report, new Report(sick, nowMs));
 
+    /// <summary>Takes what a follower says about its flushes, for the next review.</summary>
+    public void OnFlushDelay(int brokerId, FlushDelay delay)
+    {
+        if (activeEpochOf(brokerId) is null)
+        {
+            return;
+        }
+
+        lock (_delays)
+        {
+            _delays[brokerId] = _delays.TryGetValue(brokerId, out FlushDelay known)
+                ? new FlushDelay(Math.Max(known.WaitMs, delay.WaitMs), Math.Min(known.SyncStepMs, delay.SyncStepMs))
+                : delay;
+        }
+    }
+
     /// <summary>Returns the link to a running broker, or null. A broker that has restarted begins with a clean record.</summary>
     public FollowerLink? To(int brokerId) => activeEpochOf(brokerId) is { } epoch ? To(brokerId, epoch) : null;
 
-    /// <summary>Samples the busy partitions, judges the links, and lets the partitions act on new verdicts.</summary>
-    public void Review(FollowerChecks checks, PartitionTable table, long nowMs, bool wasPaused)
+    /// <summary>
+    /// Samples the busy partitions, judges the links, and lets the partitions act on new verdicts. The followers' disks are
+    /// compared with <paramref name="ownFlushMs"/>, the time of a flush on this broker.
+    /// </summary>
+    public void Review(FollowerChecks checks, PartitionTable table, long nowMs, bool wasPaused, long ownFlushMs = 0)
     {
+        foreach (var (id, delay) in TakeDelays())
+        {
+            if (SyncQueue.Explains(delay.SyncStepMs, ownFlushMs))
+            {
+                To(id)?.OnQueued(delay.WaitMs, nowMs);
+            }
+        }
+
         foreach (Partition partition in checks.Unsettled())
         {
             partition.SampleFollowers();
@@ -65,7 +95,18 @@ internal sealed class FollowerLinks(Func<int, long?> activeEpochOf)
     public void Clear()
     {
         _links.Clear();
+        TakeDelays();
         _sick = ImmutableSortedDictionary<int, SickBroker>.Empty;
+    }
+
+    private KeyValuePair<int, FlushDelay>[] TakeDelays()
+    {
+        lock (_delays)
+        {
+            KeyValuePair<int, FlushDelay>[] delays = [.. _delays];
+            _delays.Clear();
+            return delays;
+        }
     }
 
     private bool HasRestarted(int brokerId, long epoch) => activeEpochOf(brokerId) is { } active && active != epoch;

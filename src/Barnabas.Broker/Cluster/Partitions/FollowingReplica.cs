@@ -21,6 +21,21 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
 
     private volatile UncleanElection _unclean = UncleanElection.None;
 
+    private volatile Standing _standing = Standing.Awaited;
+
+    /// <summary>Whether the leader's commits may wait for this replica.</summary>
+    private enum Standing
+    {
+        /// <summary>Outside the ISR, and no response has brought the replica to the high watermark yet.</summary>
+        Behind,
+
+        /// <summary>The latest response has. Only the next fetch tells the leader.</summary>
+        Arrived,
+
+        /// <summary>In the ISR, or has fetched from the high watermark. A leader also waits for a replica that is about to join.</summary>
+        Awaited,
+    }
+
     /// <summary>Whether the disk failed to take the latest records from the current leader.</summary>
     public bool HasRefusedRecords => _hasRefusedRecords;
 
@@ -36,6 +51,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     {
         _hasRefusedRecords = false;
         _unclean = elected.Unclean;
+        _standing = elected.Isr.Contains(context.BrokerId) ? Standing.Awaited : Standing.Behind;
         if (_hasReplicated && IsHandover(elected))
         {
             Log.HandoverEpoch = elected.LeaderEpoch;
@@ -57,6 +73,11 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <summary>Appends the records from the leader of an epoch, and adopts its high watermark and log start offset.</summary>
     public ErrorCode Append(ReadOnlyMemory<byte> batches, int leaderEpoch, long highWatermark, long logStart, Arrival? arrival = null)
     {
+        if (_standing == Standing.Arrived || Log.LogEndOffset >= highWatermark)
+        {
+            _standing = Standing.Awaited;
+        }
+
         if (!batches.IsEmpty)
         {
             var result = Log.AppendAsFollower(batches, leaderEpoch, arrival);
@@ -87,6 +108,11 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
             return ErrorCode.NotLeaderOrFollower;
         }
 
+        if (_standing == Standing.Behind && Log.LogEndOffset >= highWatermark)
+        {
+            _standing = Standing.Arrived;
+        }
+
         _hasReplicated = true;
         partition.Repair.OnCopied(highWatermark);
         FollowLogStart(logStart);
@@ -98,15 +124,11 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
         return ErrorCode.None;
     }
 
-    /// <summary>Flushes in the background. A failure counts as a refusal of records; the task itself never fails.</summary>
-    public Task FlushAsync() => context.Tasks.RunAsync("flushing a follower's log", async () =>
-    {
-        if (await Log.Flusher.FlushAsync().ConfigureAwait(false) != ErrorCode.None)
-        {
-            _hasRefusedRecords = true;
-            context.OnRefused(Log);
-        }
-    });
+    /// <summary>
+    /// Flushes in the background: at once if commits may wait for this replica, and otherwise as one of the
+    /// <see cref="CatchUpFlushes"/>. A failure counts as a refusal of records; the task itself never fails.
+    /// </summary>
+    public Task FlushAsync() => context.Tasks.RunAsync("flushing a follower's log", _standing == Standing.Awaited ? FlushNowAsync : FlushInTurnAsync);
 
     /// <summary>
     /// Returns None if the records from an offset on may be dropped: they were never committed, or a stray will get them.
@@ -198,6 +220,31 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// <exception cref="InvalidDataException">The end state is damaged.</exception>
     public ErrorCode Restart(RemoteSegment segment, SegmentEndState endState, long logStart, int leaderEpoch) =>
         KeepIfUnverified(leaderEpoch) ?? Truncated(Log.Tiering.RestartAfter(segment, endState, logStart, leaderEpoch));
+
+    private async Task FlushNowAsync()
+    {
+        if (await Log.Flusher.FlushAsync().ConfigureAwait(false) != ErrorCode.None)
+        {
+            _hasRefusedRecords = true;
+            context.OnRefused(Log);
+        }
+    }
+
+    /// <summary>A new role starts its own flush, and a replica that is removed or stops needs none.</summary>
+    private Task FlushInTurnAsync()
+    {
+        PartitionRole role = leadership.Role;
+        return context.CatchUpFlushes.RunAsync(Log.Activity, async () =>
+        {
+            if (leadership.Role != role || context.Tasks.IsStopping)
+            {
+                return false;
+            }
+
+            await FlushNowAsync().ConfigureAwait(false);
+            return true;
+        });
+    }
 
     private ErrorCode NoteAligned(UncleanElection unclean, int leaderEpoch) =>
         unclean.Epoch >= 0 && unclean.IsAfter(Log.AlignedEpoch) ? Log.Note(NoteKind.Aligned, leaderEpoch) : ErrorCode.None;

@@ -15,6 +15,9 @@ namespace Barnabas.Broker.Partitions;
 /// </summary>
 internal sealed class Leadership(Partition partition, ReplicationContext context) : ICommitProgress
 {
+    /// <summary>A healthy disk with a queue returns each call well within this time.</summary>
+    private const int MaxStallSeconds = 10;
+
     private readonly Lock _gate = new();
     private readonly UncommittedRecords _uncommitted = new();
     private readonly PriorityQueue<ReplicationWait, long> _deletions = new();
@@ -38,8 +41,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Whether the partition is among the <see cref="FollowerChecks"/>. Guarded by the lock.</summary>
     private bool _awaitsCheck;
 
-    /// <summary>Where the log ended when this leader epoch began. Guarded by the lock.</summary>
-    private long _inheritedEnd;
+    /// <summary>The latest leader epoch in which the flush of the inherited records has failed.</summary>
+    private volatile int _failedFlushEpoch = -1;
 
     /// <summary>The latest leader epoch in which another broker is known to lead.</summary>
     private volatile int _successorEpoch = -1;
@@ -56,6 +59,16 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     public bool MayBeDeposed => _hasFollowers && (!_role.IsLeader || IsDeposed || IsHandingOver || _handover.IsPresent);
 
     public long HighWatermark => Volatile.Read(ref _highWatermark);
+
+    /// <summary>Whether this broker leads, and acknowledged records may lie above its high watermark.</summary>
+    public bool MayHideRecords => HighWatermark < _role.InheritedEnd;
+
+    /// <summary>
+    /// Whether <see cref="MayHideRecords"/> is about to end by itself, because the commit needs only a flush and the
+    /// followers' next fetches. Nobody should wait for a commit that needs another replica or a repaired disk.
+    /// </summary>
+    public bool IsCommittingInherited => MayHideRecords && _hasEnoughInSync && _failedFlushEpoch != _role.LeaderEpoch
+        && partition.Log.Activity.Stall is not { Seconds: >= MaxStallSeconds };
 
     public bool HasEnoughInSync => _hasEnoughInSync;
 
@@ -105,8 +118,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
                     Sickness = context.Sickness,
                 };
                 _leading.OnAppended(Durability.EndOf(partition));
-                _inheritedEnd = log.LogEndOffset;
-                _role = new(context.BrokerId, registration.LeaderEpoch, IsLeader: true) { EpochStart = start };
+                _role = new(context.BrokerId, registration.LeaderEpoch, IsLeader: true) { EpochStart = start, InheritedEnd = log.LogEndOffset };
             }
 
             _leading!.Apply(registration, context.Time.MonotonicMs);
@@ -380,16 +392,18 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         // A replica that was catching up has not flushed even its committed records.
         bool isDue = isNewEpoch && partition.Log.Flusher.IsDue;
         LeaderState? owing;
-        long end;
+        PartitionRole role;
         lock (_gate)
         {
-            (owing, end) = (isDue || _leading?.End < _inheritedEnd ? _leading : null, _inheritedEnd);
+            role = _role;
+            owing = isDue || _leading?.End < role.InheritedEnd ? _leading : null;
         }
 
         if (owing is not null)
         {
             var log = partition.Log;
-            context.Tasks.Start("flushing the records of an earlier leader", () => Durability.FlushAsync(log, () => Change(_ => owing.OnAppended(end))));
+            context.Tasks.Start("flushing the records of an earlier leader", () => Durability.FlushAsync(
+                log, then: () => Change(_ => owing.OnAppended(role.InheritedEnd)), onFailure: () => _failedFlushEpoch = role.LeaderEpoch));
         }
     }
 
@@ -443,7 +457,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Called under the lock. A deletion also needs checks, because it stops waiting for a follower that has been fenced.</summary>
     private void RequestCheckIfUnsettled(LeaderState leading)
     {
-        if (!_awaitsCheck && (leading.End < _inheritedEnd || (leading.IsReplicated && (!leading.IsSettled || _deletions.Count > 0))))
+        if (!_awaitsCheck && (leading.End < _role.InheritedEnd || (leading.IsReplicated && (!leading.IsSettled || _deletions.Count > 0))))
         {
             _awaitsCheck = true;
             context.Checks.Add(partition);
@@ -453,7 +467,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     /// <summary>Advances the high watermark as far as the in-sync replicas allow. Called under the lock.</summary>
     private void Commit(LeaderState leading, long nowMs, ref Effects effects)
     {
-        bool commitsInherited = _highWatermark < _inheritedEnd;
+        bool commitsInherited = _highWatermark < _role.InheritedEnd;
         if (TryAdvance(leading.CommittedEnd(nowMs, context.MaxLagMs, context.ActiveEpochOf)))
         {
             // The size of inherited records is not known, and a consumer must not go on waiting for bytes that are there.

@@ -86,6 +86,12 @@ internal sealed class Partition
     /// <inheritdoc cref="Leadership.MayBeDeposed"/>
     internal bool MayBeDeposed => _leadership.MayBeDeposed;
 
+    /// <inheritdoc cref="Leadership.MayHideRecords"/>
+    internal bool MayHideRecords => _leadership.MayHideRecords;
+
+    /// <inheritdoc cref="Leadership.IsCommittingInherited"/>
+    internal bool IsCommittingInherited => _leadership.IsCommittingInherited;
+
     internal ReplicaRepair Repair { get; }
 
     internal FollowingReplica AsFollower { get; }

@@ -55,7 +55,10 @@ internal static class PartitionOffsets
     private static bool NamesRecord(long timestamp) => timestamp is >= 0 or ListOffsetsTimestamp.MaxTimestamp;
 
     /// <summary>A new leader's high watermark may be behind the previous leader's, and the latest offset must never go backwards.</summary>
-    private static (long Bound, ErrorCode Uncertain) BoundOf(Partition partition, IsolationLevel isolation) => (
-        isolation == IsolationLevel.ReadCommitted ? partition.Log.LastStableOffset : partition.HighWatermark,
-        partition.HighWatermark < partition.Role.EpochStart ? ErrorCode.OffsetNotAvailable : ErrorCode.None);
+    private static (long Bound, ErrorCode Uncertain) BoundOf(Partition partition, IsolationLevel isolation)
+    {
+        // First, because the high watermark may advance in between.
+        ErrorCode uncertain = partition.MayHideRecords ? ErrorCode.OffsetNotAvailable : ErrorCode.None;
+        return (isolation == IsolationLevel.ReadCommitted ? partition.Log.LastStableOffset : partition.HighWatermark, uncertain);
+    }
 }

@@ -69,6 +69,9 @@ internal static class PartitionReading
             return Redirect(partition, near);
         }
 
+        // Read this before the high watermark, which may advance in between.
+        bool mayHideRecords = partition.MayHideRecords;
+
         // Read this before the records: a follower that gets all of them has caught up with this end offset, not with what is appended meanwhile.
         long logEnd = partition.Log.LogEndOffset;
         long highWatermark = partition.HighWatermark;
@@ -76,6 +79,16 @@ internal static class PartitionReading
         long upTo = isFollower || limits.ReplicaId == DebuggingConsumer ? logEnd
             : limits.Isolation == IsolationLevel.ReadCommitted ? stable
             : highWatermark;
+
+        // A consumer takes the high watermark for the end of the partition. If the commit may take long, the consumer still
+        // gets the records below.
+        if (mayHideRecords && !isFollower && limits.ReplicaId != DebuggingConsumer && asked.FetchOffset <= logEnd
+            && (asked.FetchOffset >= upTo || partition.IsCommittingInherited))
+        {
+            // Clients expect OFFSET_NOT_AVAILABLE only in the versions that can read from followers.
+            error = limits.MayReadFollowers ? ErrorCode.OffsetNotAvailable : ErrorCode.NotLeaderOrFollower;
+            return FetchPartitionResult.Failed(error) with { AwaitsCommit = true };
+        }
 
         // The watchers of consumers hear only of the high watermark, not of the end of the log or the last stable offset.
         bool isAtEnd = limits.ReplicaId != DebuggingConsumer && asked.FetchOffset >= (isFollower ? logEnd : highWatermark);

@@ -9,6 +9,9 @@ internal sealed record PartitionRole(int LeaderId, int LeaderEpoch, bool IsLeade
     /// <summary>Where the epoch begins in the leader's log.</summary>
     public long EpochStart { get; init; }
 
+    /// <summary>Where the log ended when this broker began to lead the epoch. Any record below may have been acknowledged.</summary>
+    public long InheritedEnd { get; init; }
+
     /// <summary>Whether this broker is elected, but first looks for uploaded records that it lacks. It serves nobody meanwhile.</summary>
     public bool AwaitsStore { get; init; }
 

@@ -60,6 +60,8 @@ internal sealed record ReplicationContext
     /// <summary>Collects the partitions whose followers have to be checked from time to time.</summary>
     public required FollowerChecks Checks { get; init; }
 
+    public required CatchUpFlushes CatchUpFlushes { get; init; }
+
     /// <inheritdoc cref="LeaderState.Sickness"/>
     public SickFollowers? Sickness { get; init; }
 

@@ -21,6 +21,12 @@ internal sealed class FetchPlan(FetchPlanOptions options)
 
     private const long MinFlushCheckMs = 5;
 
+    /// <summary>Shorter waits for a flush are not worth a request of their own. Also the least time between two such requests.</summary>
+    private const long FlushReportMs = 100;
+
+    /// <summary>The session epoch of a request that neither uses a session nor opens one.</summary>
+    private const int SessionlessEpoch = -1;
+
     private readonly Dictionary<(Guid TopicId, int Index), FollowedPartition> _partitions = [];
     private readonly PriorityQueue<FollowedPartition, long> _delayed = new();
     private readonly HashSet<FollowedPartition> _suspended = [];
@@ -33,6 +39,11 @@ internal sealed class FetchPlan(FetchPlanOptions options)
 
     /// <summary>When the last of the partitions that wait for a flush is checked again.</summary>
     private long _lastFlushCheckMs = long.MinValue;
+
+    private long _lastRequestMs = long.MinValue / 2;
+
+    /// <summary>The partition that has waited longest for a flush, among those that the last <see cref="Next"/> has checked.</summary>
+    public (FollowedPartition Partition, long Ms)? LongestFlushWait { get; private set; }
 
     public int Count => _partitions.Count;
 
@@ -118,9 +129,20 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             }
         }
 
+        LongestFlushWait = null;
         foreach (var partition in _changed)
         {
-            if (partition.IsChanged && IsFollowed(partition) && isFlushing?.Invoke(partition) == true)
+            if (!partition.IsChanged || !IsFollowed(partition))
+            {
+                continue;
+            }
+
+            if (nowMs - partition.FlushingSinceMs is { } waitedMs && waitedMs > (LongestFlushWait?.Ms ?? 0))
+            {
+                LongestFlushWait = (partition, waitedMs);
+            }
+
+            if (isFlushing?.Invoke(partition) == true)
             {
                 WaitForFlush(partition, nowMs);
             }
@@ -162,7 +184,29 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         }
 
         _forgotten.Clear();
+        _lastRequestMs = nowMs;
         return request;
+    }
+
+    /// <summary>
+    /// Call it when <see cref="Next"/> has nothing to fetch. If that is because of slow flushes, returns a request without
+    /// partitions, which can tell the leader so. Its response does not concern the plan.
+    /// </summary>
+    public FetchRequest? NextReport(long nowMs)
+    {
+        if (LongestFlushWait is not { Ms: >= FlushReportMs } || nowMs - _lastRequestMs < FlushReportMs)
+        {
+            return null;
+        }
+
+        _lastRequestMs = nowMs;
+        return new FetchRequest
+        {
+            ReplicaState = new() { ReplicaId = options.BrokerId, ReplicaEpoch = options.BrokerEpoch() },
+            MaxWaitMs = 0,
+            SessionId = NoSession,
+            SessionEpoch = SessionlessEpoch,
+        };
     }
 
     /// <summary>Updates the session from a response. Returns false if the session is lost; the next request then opens another.</summary>

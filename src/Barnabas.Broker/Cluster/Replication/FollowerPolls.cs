@@ -19,9 +19,20 @@ internal sealed class FollowerPolls(Func<int, long?> activeEpochOf)
     /// <summary>The total number of requests from all followers.</summary>
     public long Fetches => Volatile.Read(ref _fetches);
 
+    /// <summary>Null if nobody judges the followers.</summary>
+    public FollowerLinks? Links { get; init; }
+
     public long? ActiveEpochOf(int brokerId) => activeEpochOf(brokerId);
 
-    public void CountFetch() => Interlocked.Increment(ref _fetches);
+    /// <summary>Counts a follower's request, and passes on why that follower is late.</summary>
+    public void OnFetch(int brokerId, FlushDelay? delay)
+    {
+        Interlocked.Increment(ref _fetches);
+        if (delay is { } reported)
+        {
+            Links?.OnFlushDelay(brokerId, reported);
+        }
+    }
 
     public void Add(int brokerId, FetchWait poll)
     {

@@ -213,9 +213,13 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
                 int maxWaitMs = _owner.MaxWaitMsOf(this);
                 FetchRequest? request;
+                bool isReport;
                 lock (_gate)
                 {
                     request = _plan.Next(_time.MonotonicMs, delayMsOf, isFlushing);
+                    isReport = request is null;
+                    request ??= _plan.NextReport(_time.MonotonicMs);
+                    request?.UnknownTaggedFields = LongestFlushDelay()?.ToFields();
                     _work = _work.Task.IsCompleted && !_stopping.IsCancellationRequested ? new(_threads) : _work;
                 }
 
@@ -229,7 +233,10 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 request.MaxWaitMs = Math.Min(request.MaxWaitMs, maxWaitMs);
                 using var answer = await _link.AskAsync(ApiKey.Fetch, version => InVersion(request, version), _stopping.Token, isDirect: true).ConfigureAwait(false);
                 EndSilence();
-                await TakeAsync(answer.Response).ConfigureAwait(false);
+                if (!isReport)
+                {
+                    await TakeAsync(answer.Response).ConfigureAwait(false);
+                }
             }
             catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
             {
@@ -268,6 +275,17 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             followed.Backlog = Backlog.Remainder;
             _owner.HandOver(this, partition, followed);
         }
+    }
+
+    /// <summary>Called under the lock. The plan counts a wait only from the end of <see cref="MaxFlushWait"/>.</summary>
+    private FlushDelay? LongestFlushDelay()
+    {
+        if (_plan.LongestFlushWait is not var (followed, waitedMs) || _partitions[followed].Log.Activity.Steps.Recent is not { } step)
+        {
+            return null;
+        }
+
+        return new FlushDelay(int.CreateSaturating(waitedMs + MaxFlushWait.TotalMilliseconds), int.CreateSaturating(step.TotalMilliseconds));
     }
 
     private void EndSilence()

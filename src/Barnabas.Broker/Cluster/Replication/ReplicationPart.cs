@@ -59,8 +59,8 @@ internal sealed partial class ReplicationPart : BackgroundPart
         _proposals = new(node.Id, Epoch, source.IsrController, Tasks, _logger);
         var silent = new SilentLeaders(metadata.Image, node.Time);
         _fetchers = new(FetcherOptions(links, silent), Tasks, node.NewRandom(), _logger);
-        Followers = new(ActiveEpochOf);
         Links = new(ActiveEpochOf);
+        Followers = new(ActiveEpochOf) { Links = Links };
         Lease = new(node.Configuration.BrokerSessionTimeoutMs);
         Hold = new(node.Threads);
         _reminders = new(Followers.Hurry, node.Time);
@@ -235,6 +235,7 @@ internal sealed partial class ReplicationPart : BackgroundPart
         Hurry = Followers.Hurry,
         Remind = _reminders.Add,
         Checks = Checks,
+        CatchUpFlushes = new CatchUpFlushes(Tasks.Threads, _node.Time),
         Lease = Lease,
         Hold = Hold,
         AskSuccessor = _successors.CommittedEndAsync,

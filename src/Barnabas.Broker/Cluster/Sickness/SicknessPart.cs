@@ -80,7 +80,7 @@ internal sealed class SicknessPart : BackgroundPart
                 long nowMs = _node.Time.MonotonicMs;
                 _replication.Lease.OnTick(nowMs, waitMs);
                 _vitals = new StrongBox<Vitals>(Sample(signs, nowMs, nowMs - beganMs));
-                links.Review(_replication.Checks, _replication.Partitions, nowMs, signs.WasPaused);
+                links.Review(_replication.Checks, _replication.Partitions, nowMs, signs.WasPaused, signs.LatestFlushMs);
                 _report.Update(links.Sick);
             }
 
@@ -96,6 +96,7 @@ internal sealed class SicknessPart : BackgroundPart
     {
         long? writeMs = null;
         long? flushMs = null;
+        long? syncStepMs = null;
         foreach (DiskActivity disk in _disks.Directories)
         {
             if (IsHandedOver(disk))
@@ -107,9 +108,10 @@ internal sealed class SicknessPart : BackgroundPart
             writeMs = Longer(writeMs, disk is { WritesHang: true, Stall: { } stall } ? TimeSpan.FromSeconds(stall.Seconds) : null);
             writeMs = Longer(Longer(writeMs, disk.Pace.TakeSample()), disk.CopyPace.TakeSample());
             flushMs = Longer(flushMs, disk.FlushPace.TakeSample());
+            syncStepMs = Longer(syncStepMs, disk.Steps.TakeSample());
         }
 
-        return signs.Sample(nowMs, waitedMs, writeMs, flushMs, IsCompacting());
+        return signs.Sample(nowMs, waitedMs, writeMs, flushMs, IsCompacting(), syncStepMs);
     }
 
     /// <summary>By then the disk's replicas are withdrawn, and the broker's other disks can serve again.</summary>

@@ -11,6 +11,7 @@ internal sealed class VitalSigns(int heartbeatIntervalMs)
 
     private readonly RecentMedian _writes = new();
     private readonly RecentMedian _flushes = new();
+    private readonly RecentMedian _syncSteps = new();
     private readonly RecentMedian _pauses = new();
     private int _turn;
 
@@ -20,15 +21,27 @@ internal sealed class VitalSigns(int heartbeatIntervalMs)
     /// <summary>Whether this process was held up before the latest sample for so long that its peers look slow.</summary>
     public bool WasPaused { get; private set; }
 
-    /// <summary>Takes a sample: how long the wait has really lasted, and the duration of a write and a flush, if there were any.</summary>
-    public Vitals Sample(long nowMs, long waitedMs, long? writeMs, long? flushMs, bool isCompacting = false)
+    /// <summary>The latest sample of a flush, or 0.</summary>
+    public long LatestFlushMs { get; private set; }
+
+    /// <summary>
+    /// Takes a sample: how long the wait has really lasted, and the duration of a write, a flush and a step between syncs,
+    /// if there were any.
+    /// </summary>
+    public Vitals Sample(long nowMs, long waitedMs, long? writeMs, long? flushMs, bool isCompacting = false, long? syncStepMs = null)
     {
+        LatestFlushMs = flushMs ?? LatestFlushMs;
+
         // Compaction can keep a healthy disk busy for seconds, so only a flush that hangs says something meanwhile.
         flushMs = isCompacting && flushMs < SickBrokers.HungMs ? null : flushMs;
         long pauseMs = Math.Max(waitedMs - WaitMs, 0);
         WasPaused = pauseMs >= WaitsMs[0];
         _turn = (_turn + 1) % WaitsMs.Length;
-        return new Vitals(heartbeatIntervalMs, _writes.Add(nowMs, writeMs), _flushes.Add(nowMs, flushMs), _pauses.Add(nowMs, pauseMs));
+        return new Vitals(heartbeatIntervalMs, _writes.Add(nowMs, writeMs), _flushes.Add(nowMs, flushMs), _pauses.Add(nowMs, pauseMs))
+        {
+            // Only the steps during flushes can explain those flushes.
+            SyncStepMs = _syncSteps.Add(nowMs, flushMs is null ? null : syncStepMs ?? flushMs),
+        };
     }
 
     /// <summary>

@@ -3,6 +3,7 @@ using Barnabas.Broker.History;
 using Barnabas.Broker.Listeners;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Metrics;
+using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Telemetry;
 using Barnabas.Broker.Tiering;
@@ -16,6 +17,7 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
     private static readonly TimeSpan StallCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private volatile bool _hasCaughtUp;
+    private volatile bool _hasShownRecords;
 
     /// <summary>The configuration with which the node started.</summary>
     public BrokerConfiguration Configuration => node.Configuration;
@@ -32,6 +34,8 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
     /// <summary>Names the disks that do not answer, or null. The node stays ready as long as it has another.</summary>
     public string? DiskError => disks.Description;
 
+    public required PartitionTable Partitions { private get; init; }
+
     /// <summary>Null without a remote store.</summary>
     public TieringReport? Tiering { get; init; }
 
@@ -41,7 +45,7 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
     /// <summary>Why the node should get no traffic now, or null if it is ready. A broker keeps serving without a controller, so it stays ready.</summary>
     public string? WhyNotReady => !node.IsRunning ? "the node is stopping"
         : DiskError is { } stalled && disks.StopAllWrites ? stalled
-        : Configuration.IsBroker ? metadata.Image.Cluster.IsActive(node.Id) ? null : "the controller has fenced this broker"
+        : Configuration.IsBroker ? metadata.Image.Cluster.IsActive(node.Id) ? WhyRecordsAreHidden() : "the controller has fenced this broker"
         : metadata.Quorum.Leader.LeaderId < 0 ? "the quorum has no leader"
         : null;
 
@@ -88,5 +92,32 @@ internal sealed class NodeMonitor(NodeContext node, INodeMetadata metadata, Stal
         instruments.Gauge(
             "kafka.server.socket_server_metrics.connection_count", "Open connections on all listeners.", () => listeners.Sum(static part => part.Server?.ConnectionCount ?? 0));
         instruments.Total("barnabas.metrics.omitted", "Series left out because of barnabas.metrics.max.series.", () => instruments.Omitted);
+    }
+
+    /// <summary>
+    /// Concerns only the start, which lasts until a call finds no hidden records and no replica that awaits an election.
+    /// Later elections do not count, or each failover would take the surviving nodes out of service.
+    /// </summary>
+    private string? WhyRecordsAreHidden()
+    {
+        if (_hasShownRecords)
+        {
+            return null;
+        }
+
+        Partition[] replicas = [.. Partitions.Topics.SelectMany(static topic => topic.Hosted)];
+        bool haveLeaders = Array.TrueForAll(replicas, static replica => replica.Role.LeaderId >= 0);
+        int hiding = replicas.Count(static replica => replica.IsCommittingInherited);
+        if (hiding > 0)
+        {
+            return $"the broker does not yet show the latest records of {hiding} of its partitions";
+        }
+
+        if (haveLeaders)
+        {
+            _hasShownRecords = true;
+        }
+
+        return null;
     }
 }

@@ -72,7 +72,7 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
         if (isFollower)
         {
             context.Quotas?.Exempt();
-            _followers.CountFetch();
+            _followers.OnFetch(ReplicaIdOf(request, version), FlushDelay.In(request.UnknownTaggedFields));
         }
 
         if (context.Quotas?.FetchDelayMs is > 0 and int delayMs)

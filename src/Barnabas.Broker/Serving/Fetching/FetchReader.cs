@@ -62,7 +62,7 @@ internal sealed class FetchReader(PartitionTable partitions)
                 limits = limits with { AwaitsOtherLoad = limits.AwaitsOtherLoad || result.Error == ErrorCode.None };
             }
 
-            isUrgent |= result is { Error: not ErrorCode.None, AwaitsStore: false };
+            isUrgent |= result is { Error: not ErrorCode.None, AwaitsStore: false, AwaitsCommit: false };
             isUrgent |= result.DivergingEpoch is not null;
 
             // The leader may not know yet that a follower's disk hangs. Clients would then go back and forth without a pause.

@@ -107,6 +107,11 @@ internal sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler
 
         if (version == 0)
         {
+            if (isolation is not null && asked.Timestamp == ListOffsetsTimestamp.Latest && partition.MayHideRecords)
+            {
+                return Failed(asked, ErrorCode.LeaderNotAvailable);
+            }
+
             return asked.MaxNumOffsets < 0
                 ? Failed(asked, ErrorCode.InvalidRequest)
                 : new() { PartitionIndex = asked.PartitionIndex, OldStyleOffsets = partition.OffsetsBefore(asked.Timestamp, asked.MaxNumOffsets) };

@@ -108,6 +108,11 @@ internal sealed class SickBrokers(BrokerSessions sessions)
         }
     }
 
+    /// <summary>An idle broker shows nothing about its disk, so it stands for the slowest disk that does not hang.</summary>
+    private static bool IsMuchSlower(int ownMs, int stepMs, int otherMs) => otherMs == Vitals.Unknown
+        ? stepMs is Vitals.Unknown or >= HungMs
+        : (long)Factor * otherMs <= ownMs && !SyncQueue.Explains(stepMs, otherMs);
+
     private SickBroker? Silence(int id, Chart chart, long nowMs)
     {
         long silentMs = Math.Min(sessions.SilenceMs(id, nowMs), nowMs - _awakeSinceMs);
@@ -128,7 +133,8 @@ internal sealed class SickBrokers(BrokerSessions sessions)
                    where other.Key != id && cluster.IsActive(other.Key) && (figure != Vitals.Unknown || own >= HungMs)
                    select figure,
             ];
-            if (2 * others.Count(figure => (long)Factor * figure <= own) > others.Length)
+            int stepMs = symptom == Symptom.SlowFlushes ? chart.Vitals.SyncStepMs : Vitals.Unknown;
+            if (2 * others.Count(figure => IsMuchSlower(own, stepMs, figure)) > others.Length)
             {
                 return new SickBroker(id, chart.Epoch, symptom, own);
             }

@@ -30,6 +30,8 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
 
     public string Directory => directory;
 
+    public SyncSteps Steps { get; } = new(time);
+
     /// <summary>Times the appends of leaders.</summary>
     public WritePace Pace { get; } = new(time);
 

@@ -122,6 +122,7 @@ internal sealed class WatchedDisk(IDisk disk, DiskWatch watch) : IDisk, ISuffixS
     {
         using DiskActivity.Scope call = Begin(DiskCall.Sync, path);
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
+        using SyncSteps.Scope step = watch.Of(path).Steps.Begin();
         disk.SyncDirectory(path);
 #pragma warning restore RS0030
     }

@@ -40,6 +40,7 @@ internal sealed class WatchedFile(IDiskFile file, string path, DiskActivity acti
     {
         using DiskActivity.Scope call = activity.Begin(DiskCall.Sync, path);
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
+        using SyncSteps.Scope step = activity.Steps.Begin();
         file.Flush();
 #pragma warning restore RS0030
     }
@@ -48,6 +49,7 @@ internal sealed class WatchedFile(IDiskFile file, string path, DiskActivity acti
     {
         using DiskActivity.Scope call = activity.Begin(DiskCall.Sync, path);
 #pragma warning disable RS0030 // Passes on what the syncer asks for.
+        using SyncSteps.Scope step = activity.Steps.Begin();
         file.FlushData();
 #pragma warning restore RS0030
     }
