@@ -156,6 +156,7 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
 
     private static long ReadableEnd(Poll poll, Partition partition) =>
         poll.ReplicaId >= 0 ? (partition.Role.IsLeader ? partition.Log.LogEndOffset : -1)
+        : partition.IsCommittingInherited ? -1
         : poll.ReadsCommitted ? Math.Min(partition.Log.LastStableOffset, partition.HighWatermark)
         : partition.HighWatermark;
 

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Barnabas.Tests;
 
 /// <summary>
-/// Fails or holds the real fsync calls for some paths, until it is disposed. It applies to the work given to <see cref="RunAsync{T}"/>, and to the processes
+/// Fails, holds or delays the real fsync calls for some paths, until it is disposed. It applies to the work given to <see cref="RunAsync{T}"/>, and to the processes
 /// that this work starts. A seccomp filter hands their calls to a thread of this class, which needs Linux 5.5.
 /// </summary>
 public sealed class SyncFault : IDisposable
@@ -27,13 +27,15 @@ public sealed class SyncFault : IDisposable
 
     private readonly Func<string, bool> _isMeant;
     private readonly int _error;
+    private readonly Func<string, Task>? _delay;
     private readonly TaskCompletionSource _hit = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new();
 
-    private SyncFault(Func<string, bool> isMeant, int error)
+    private SyncFault(Func<string, bool> isMeant, int error, Func<string, Task>? delay = null)
     {
         _isMeant = isMeant;
         _error = error;
+        _delay = delay;
         Active[this] = true;
     }
 
@@ -43,6 +45,9 @@ public sealed class SyncFault : IDisposable
     public static SyncFault Fail(Func<string, bool> isMeant, int error = IoError) => new(isMeant, error);
 
     public static SyncFault Hold(Func<string, bool> isMeant) => new(isMeant, error: 0);
+
+    /// <summary>Holds each call until the task for its path has ended. One thread asks for these tasks, in the order of the calls.</summary>
+    public static SyncFault Delay(Func<string, bool> isMeant, Func<string, Task> delay) => new(isMeant, error: 0, delay);
 
     /// <summary>Leaves syncs alone, and makes the reads that must not wait return 0.</summary>
     public static SyncFault EmptyReads(Func<string, bool> isMeant) => new(isMeant, EmptyRead);
@@ -151,7 +156,7 @@ public sealed class SyncFault : IDisposable
                 int error => (uint)-error,
             };
             long[] response = [call[0], 0, outcome];
-            Task released = fault is { _error: 0 } ? fault._ended.Task : Task.CompletedTask;
+            Task released = fault is { _error: 0 } ? fault._delay?.Invoke(path) ?? fault._ended.Task : Task.CompletedTask;
             _ = released.ContinueWith(_ => Ioctl(listener, Respond, response), TaskContinuationOptions.ExecuteSynchronously);
         }
     }

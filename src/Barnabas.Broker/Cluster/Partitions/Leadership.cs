@@ -403,8 +403,14 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         {
             var log = partition.Log;
             context.Tasks.Start("flushing the records of an earlier leader", () => Durability.FlushAsync(
-                log, then: () => Change(_ => owing.OnAppended(role.InheritedEnd)), onFailure: () => _failedFlushEpoch = role.LeaderEpoch));
+                log, then: () => Change(_ => owing.OnAppended(role.InheritedEnd)), onFailure: () => OnInheritedFlushFailed(role)));
         }
+    }
+
+    private void OnInheritedFlushFailed(PartitionRole role)
+    {
+        _failedFlushEpoch = role.LeaderEpoch;
+        CarryOut(new Effects { ServesWithoutInherited = true });
     }
 
     /// <summary>Changes the leader's state and applies the consequences: more records may be committed, and the ISR may have to change.</summary>
@@ -432,6 +438,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
         RequestCheckIfUnsettled(leading);
         leading.MinInSync = Math.Min(_minInSync ?? _defaultMinInSync, _replicas);
+        effects.ServesWithoutInherited = _hasEnoughInSync && !leading.HasEnoughInSync && MayHideRecords;
         _hasEnoughInSync = leading.HasEnoughInSync;
         _hasFollowers = leading.IsReplicated;
         _isAtMinInSync = leading.Isr.Length == leading.MinInSync;
@@ -488,6 +495,11 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             ReplicationWait.EndAll(effects.Committed, OutcomeOfCommit());
         }
 
+        if (effects.ServesWithoutInherited)
+        {
+            partition.WatchersOf(isFollower: false).OnChanged();
+        }
+
         if (effects.Proposal is { } proposal)
         {
             context.Propose(partition, proposal);
@@ -536,5 +548,8 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         public List<ReplicationWait>? Committed;
         public List<ReplicationWait>? Deleted;
         public IsrChange? Proposal;
+
+        /// <summary>Whether consumers must no longer wait for the commit of the inherited records.</summary>
+        public bool ServesWithoutInherited;
     }
 }
