@@ -39,6 +39,12 @@ public sealed class SyncFault : IDisposable
         Active[this] = true;
     }
 
+    /// <summary>
+    /// False rules out <see cref="EmptyReads"/>, and spares each read of a busy process the detour through this one. Set it
+    /// before the first call of <see cref="RunAsync{T}"/>.
+    /// </summary>
+    public static bool WatchesReads { get; set; } = true;
+
     /// <summary>Completes with the first call that fails or is held.</summary>
     public Task Hit => _hit.Task;
 
@@ -122,7 +128,7 @@ public sealed class SyncFault : IDisposable
         code[0] = Instruction(LoadNumber, 0, 0);
         code[1] = Instruction(JumpIfEqual, 3, fsync);
         code[2] = Instruction(JumpIfEqual, 2, fdatasync);
-        code[3] = Instruction(JumpIfEqual, 1, Preadv2);
+        code[3] = Instruction(JumpIfEqual, 1, WatchesReads ? Preadv2 : fsync);
         code[4] = Instruction(Return, 0, Allow);
         code[5] = Instruction(Return, 0, Notify);
         long[] program = [code.Length, Marshal.UnsafeAddrOfPinnedArrayElement(code, 0)];

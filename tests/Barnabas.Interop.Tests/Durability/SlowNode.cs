@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Barnabas.Interop.Tests.Brokers;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -22,6 +23,10 @@ internal sealed class SlowNode : IAsyncDisposable
     public BrokerProcess Process { get; }
 
     public SlowVolume Volume { get; }
+
+    /// <summary>Otherwise the test's process would limit how quickly a node serves its followers.</summary>
+    [ModuleInitializer]
+    public static void LeaveReadsAlone() => SyncFault.WatchesReads = false;
 
     public async Task StartAsync() => await await SyncFault.RunAsync<Task>(Process.StartAsync);
 
