@@ -21,6 +21,9 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
     private InboundRequest? _head;
     private InboundRequest? _tail;
     private int _inFlight;
+
+    /// <summary>The limit for the request that the receive loop reads next.</summary>
+    private int _maxInFlight;
     private int _heldBack;
     private long _unsentBytes;
     private long _batchBytes;
@@ -53,7 +56,7 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
     /// <summary>The part of <see cref="UnreadBytes"/> that sources of records hold.</summary>
     public long UnreadSourceBytes => Volatile.Read(ref _unreadSourceBytes);
 
-    private bool HasRoom => _aborted || (_inFlight < options.MaxInFlightPerConnection && _unsentBytes < options.MaxUnsentBytesPerConnection);
+    private bool HasRoom => _aborted || (_inFlight < _maxInFlight && _unsentBytes < options.MaxUnsentBytesPerConnection);
 
     /// <inheritdoc cref="FrameSender.MemoryOf"/>
     public long MemoryOf(MessageWriter response) => sender.MemoryOf(response);
@@ -79,11 +82,13 @@ internal sealed class ResponseQueue(FrameSender sender, SocketServerOptions opti
     }
 
     /// <summary>Returns null if another request may be read, otherwise a task that completes when there is room.</summary>
-    public Task? WaitForRoom()
+    /// <param name="isSmallWrite">Whether that request is known to be a small produce request.</param>
+    public Task? WaitForRoom(bool isSmallWrite)
     {
         Task room;
         lock (_gate)
         {
+            _maxInFlight = isSmallWrite ? options.MaxSmallWritesInFlightPerConnection : options.MaxInFlightPerConnection;
             if (HasRoom)
             {
                 return null;

@@ -29,6 +29,9 @@ internal sealed class ServerConnection
     /// <summary>Responses are not held back for a request larger than this, because it takes too long to arrive.</summary>
     private const int MaxRequestToHoldFor = 32 * 1024;
 
+    /// <summary>More produce requests of up to this size may be in progress, because they hold little memory.</summary>
+    private const int MaxSmallWrite = 16 * 1024;
+
     /// <summary>The maximum time that a refused connection stays open.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
@@ -293,7 +296,8 @@ internal sealed class ServerConnection
                 Release();
             }
 
-            if (Responses.WaitForRoom() is { } room)
+            bool isSmallWrite = length <= MaxSmallWrite && KeyOf(_reader.StagedBody) == ApiKey.Produce;
+            if (Responses.WaitForRoom(isSmallWrite) is { } room)
             {
                 Release();
                 await room.ConfigureAwait(false);

@@ -50,6 +50,11 @@ internal sealed record SocketServerOptions
     public int MaxInFlightPerConnection { get; init; } = 64;
 
     /// <summary>
+    /// The same limit before a small produce request. librdkafka sends one for each partition, and each waits for a flush.
+    /// </summary>
+    public int MaxSmallWritesInFlightPerConnection { get; init; } = 256;
+
+    /// <summary>
     /// Response bytes in memory that the peer of one connection has not read yet. At this limit, the server stops reading from the connection.
     /// </summary>
     public long MaxUnsentBytesPerConnection { get; init; } = 4L << 20;

@@ -97,10 +97,15 @@ internal sealed class Journal
         _threads.Post(_run);
     }
 
-    /// <summary>
-    /// Has the files created and old records erased, and repeats work that has failed. Call it once the last run's journal
-    /// is gone, and then about once a second.
-    /// </summary>
+    /// <summary>Has the files created in the background. Call it when the last run's journal is gone.</summary>
+    /// <param name="logs">How many logs of the directory have records.</param>
+    public void Start(int logs)
+    {
+        _files.Expect(logs);
+        Tend();
+    }
+
+    /// <summary>Has missing files created and old records erased, and repeats work that has failed. Call it about once a second.</summary>
     public void Tend()
     {
         if (_options.IsOn)

@@ -6,7 +6,7 @@ namespace Barnabas.Storage.Journaling;
 
 /// <summary>
 /// The two files of a journal. Rounds fill one, while the upkeep syncs the logs that have entries in the other, and then
-/// empties that file. Only the first round after a start can wait for the upkeep. Thread-safe.
+/// empties that file. No round waits for the upkeep. Thread-safe.
 /// </summary>
 /// <param name="directory">Path of the log directory.</param>
 /// <param name="syncer">The syncer of that directory.</param>
@@ -27,6 +27,9 @@ internal sealed class JournalFiles(
     /// <summary>Held during the upkeep, and taken before the locks of a log.</summary>
     private readonly Lock _working = new();
 
+    /// <summary>Held while the first file is created. A round must not wait for the rest of the upkeep.</summary>
+    private readonly Lock _creatingFirst = new();
+
     /// <summary>Guards the lists and the running rounds, and is never held during a call to the disk.</summary>
     private readonly Lock _gate = new();
 
@@ -46,18 +49,43 @@ internal sealed class JournalFiles(
     private long _currentSince;
     private bool _isCurrentMeasured;
 
-    /// <summary>Whether the directory has a journal, or is about to get its first files.</summary>
+    /// <summary>Whether the directory has a journal, or is about to get its first file.</summary>
     public bool Exist => (_isGuarded || !_hasTriedToCreate) && !_isClosed;
 
     /// <summary>Whether a round would probably find a file.</summary>
     public bool HaveRoom => (_current is not null || !_hasTriedToCreate) && !_isClosed;
 
-    /// <summary>Returns when the first files have been created, or that has failed. Waiting is quicker than syncing each log.</summary>
+    /// <inheritdoc cref="JournalSizing.Expect"/>
+    public void Expect(int logs) => _sizing.Expect(logs);
+
+    /// <summary>
+    /// Returns when the first file has been created, or that has failed. Waiting for it is quicker than syncing each log,
+    /// so it has the smallest size.
+    /// </summary>
     public void AwaitFirst()
     {
-        if (!_hasTriedToCreate)
+        if (_hasTriedToCreate)
         {
-            Work();
+            return;
+        }
+
+        lock (_creatingFirst)
+        {
+            try
+            {
+                if (!_hasTriedToCreate && !_isClosed && _sizing.ForNewFile() is not null)
+                {
+                    Create(context.Journal.MinFileBytes);
+                }
+            }
+            catch (IOException failure)
+            {
+                Report(failure);
+            }
+            finally
+            {
+                _hasTriedToCreate = true;
+            }
         }
     }
 
@@ -185,6 +213,7 @@ internal sealed class JournalFiles(
     public void Close()
     {
         _isClosed = true;
+        using Lock.Scope creating = _creatingFirst.EnterScope();
         lock (_working)
         {
             Array.ForEach(All(), static file => file.Dispose());
@@ -247,6 +276,7 @@ internal sealed class JournalFiles(
 
     private void Work()
     {
+        AwaitFirst();
         lock (_working)
         {
             try
@@ -263,10 +293,6 @@ internal sealed class JournalFiles(
             catch (IOException failure)
             {
                 Report(failure);
-            }
-            finally
-            {
-                _hasTriedToCreate = true;
             }
         }
     }
@@ -295,12 +321,6 @@ internal sealed class JournalFiles(
     {
         while (!_isClosed && All().Length < FileCount && _sizing.ForNewFile() is { } size)
         {
-            if (!_isGuarded)
-            {
-                raiseGuard();
-                _isGuarded = true;
-            }
-
             Create(size);
         }
     }
@@ -328,6 +348,12 @@ internal sealed class JournalFiles(
 
     private void Create(int size)
     {
+        if (!_isGuarded)
+        {
+            raiseGuard();
+            _isGuarded = true;
+        }
+
         var file = new JournalFile(directory, size, syncer, context);
         bool isCreated = false;
         try

@@ -12,6 +12,8 @@ internal sealed class JournalSizing(string directory, StorageContext context)
 {
     private const long LifetimeMs = 60_000;
 
+    private const int BytesPerLog = 64 << 10;
+
     /// <summary>A short burst must not cause the largest files.</summary>
     private const int MaxGrowth = 8;
 
@@ -27,13 +29,18 @@ internal sealed class JournalSizing(string directory, StorageContext context)
     /// <summary>Whether a file has about the size that the load needs.</summary>
     public bool Suits(JournalFile file) => Suits(file, _wanted);
 
+    /// <summary>
+    /// Chooses the size at a start, before any rate is known. Replicas that catch up would fill small files at once, and
+    /// all logs would then sync themselves.
+    /// </summary>
+    /// <param name="logs">How many logs of the directory have records.</param>
+    public void Expect(int logs) => Want(Math.Min((long)logs * BytesPerLog, _options.MaxFileBytes / 2));
+
     /// <summary>Derives the size from the rate at which the current file has filled.</summary>
     public void Measure(JournalFile file)
     {
         long elapsedMs = Math.Max(context.Uptime - file.UsedSince, 1);
-        long bytes = Math.Min(file.UsedBytes * LifetimeMs / elapsedMs, (long)MaxGrowth * file.Size);
-        long rounded = (long)BitOperations.RoundUpToPowerOf2((ulong)bytes);
-        _wanted = (int)Math.Clamp(rounded, _options.MinFileBytes, _options.MaxFileBytes);
+        Want(Math.Min(file.UsedBytes * LifetimeMs / elapsedMs, (long)MaxGrowth * file.Size));
     }
 
     /// <summary>Returns the size for a new file, or null if the disk cannot spare even the smallest.</summary>
@@ -54,4 +61,7 @@ internal sealed class JournalSizing(string directory, StorageContext context)
     public int? ForReplacing(JournalFile spare) => !Suits(spare) && ForNewFile() is { } size && !Suits(spare, size) ? size : null;
 
     private static bool Suits(JournalFile file, int size) => file.Size >= size && file.Size / MinShrinking < size;
+
+    private void Want(long bytes) =>
+        _wanted = (int)Math.Clamp((long)BitOperations.RoundUpToPowerOf2((ulong)bytes), _options.MinFileBytes, _options.MaxFileBytes);
 }

@@ -114,7 +114,7 @@ internal sealed class LogManager : IDisposable
             manager.Ends.Check();
             foreach (LogDirectory directory in manager._directories.Where(static directory => directory.IsOnline))
             {
-                directory.Journal.Tend();
+                directory.Journal.Start(manager.LogsIn(directory).Count(static log => log.LogEndOffset > 0));
             }
 
             return manager;

@@ -174,6 +174,28 @@ public sealed class LimitTests
     }
 
     [Theory, BothTransports]
+    public async Task Small_produce_requests_have_a_higher_bound(TransportKind kind)
+    {
+        const int Limit = 5;
+        var processor = new ScriptedProcessor();
+        var options = new SocketServerOptions { MaxInFlightPerConnection = 2, MaxSmallWritesInFlightPerConnection = Limit };
+        await using var server = new TestServer(processor, options);
+        using FrameClient client = await server.ConnectAsync(kind);
+
+        // The first two bytes are the key of Produce.
+        await client.SendAsync([.. Enumerable.Range(0, Limit + 1).Select(i => new byte[] { 0, 0, (byte)i })]);
+        InboundRequest first = await processor.NextAsync();
+        for (int i = 1; i < Limit; i++)
+        {
+            await processor.NextAsync();
+        }
+
+        Assert.False(processor.TryNext(out _));
+        ScriptedProcessor.Answer(first);
+        Assert.Equal(Limit, (await processor.NextAsync()).Frame.Span[2]);
+    }
+
+    [Theory, BothTransports]
     public async Task Requests_of_all_connections_are_bounded_until_answered_or_released(TransportKind kind)
     {
         var processor = new ScriptedProcessor();

@@ -99,6 +99,18 @@ public sealed class JournalUpkeepTests
         Assert.Equal([Smallest, Smallest], SizesOf(bench));
     }
 
+    [Fact]
+    public void A_start_with_many_written_logs_makes_room_for_their_catch_up()
+    {
+        var bench = JournalBench.Busy();
+        bench.Manager.Shutdown(brokerEpoch: 1);
+
+        var next = new JournalBench(bench.Disk.State, JournalBench.Small with { MaxFileBytes = 16 * Smallest });
+        next.RunBackground();
+
+        Assert.Equal([Smallest, 8 * Smallest], SizesOf(next).Order());
+    }
+
     private static IEnumerable<int> SizesOf(JournalBench bench) =>
         bench.JournalFiles.Select(name => (int)bench.Disk.FileLength(Path.Combine(JournalBench.Directory, name)));
 

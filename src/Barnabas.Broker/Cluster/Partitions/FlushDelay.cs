@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Partitions;
@@ -10,20 +10,13 @@ namespace Barnabas.Broker.Partitions;
 /// <param name="SyncStepMs">The disk's time from one completed sync to the next.</param>
 internal readonly record struct FlushDelay(int WaitMs, int SyncStepMs)
 {
-    private const int Tag = ExtensionTags.FlushDelay;
-    private const int Size = 2 * sizeof(int);
-
     /// <summary>Returns null if there is no such field.</summary>
+    /// <exception cref="ProtocolException">The field is malformed.</exception>
     public static FlushDelay? In(List<RawTaggedField>? fields) =>
-        fields?.Find(static field => field.Tag == Tag) is { Tag: Tag, Data: { Length: >= Size } data }
-            ? new FlushDelay(BinaryPrimitives.ReadInt32BigEndian(data.Span), BinaryPrimitives.ReadInt32BigEndian(data.Span[sizeof(int)..]))
+        ExtensionField.Find<FlushDelayReport>(ExtensionTags.FlushDelay, fields) is { } report
+            ? new FlushDelay(report.WaitMs, report.SyncStepMs)
             : null;
 
-    public List<RawTaggedField> ToFields()
-    {
-        byte[] data = new byte[Size];
-        BinaryPrimitives.WriteInt32BigEndian(data, WaitMs);
-        BinaryPrimitives.WriteInt32BigEndian(data.AsSpan(sizeof(int)), SyncStepMs);
-        return [new RawTaggedField(Tag, data)];
-    }
+    public List<RawTaggedField> ToFields() =>
+        [ExtensionField.Of(ExtensionTags.FlushDelay, new FlushDelayReport { WaitMs = WaitMs, SyncStepMs = SyncStepMs })];
 }
