@@ -143,7 +143,7 @@ internal static partial class StorageLog
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Other software may have opened {Directory} after a crash, without replaying the journal. If that crash was a power failure, "
+        Message = "Other software has opened {Directory} after a crash, without replaying the journal. If that crash was a power failure, "
             + "acknowledged records may exist only in {Path}. Check the partitions, and then delete that file")]
     public static partial void JournalSkipped(ILogger logger, string directory, string path);
 

@@ -58,7 +58,7 @@ internal sealed record MetaProperties(string ClusterId, int NodeId, Guid? Direct
 
     /// <summary>
     /// Writes the file of a directory. The directory's <see cref="JournalGuard"/> stays as it is. If the file was lost
-    /// beside a journal, the guard is raised again, because no replay applies an unguarded journal.
+    /// beside a journal, the guard is raised again.
     /// </summary>
     public void Write(IDisk disk, string directory)
     {

@@ -21,8 +21,16 @@ internal static class DiskExtensions
     }
 
     /// <summary>Frees the space of a directory, and keeps its name. Like a deletion of the directory, it follows no link.</summary>
-    internal static void DeleteFilesIn(this IDisk disk, string directory) =>
-        Array.ForEach(disk.IsLink(directory) ? [] : disk.Files(directory), name => disk.DeleteFile(Path.Combine(directory, name)));
+    internal static void DeleteFilesIn(this IDisk disk, string directory, Func<string, bool>? isKept = null)
+    {
+        foreach (string name in disk.IsLink(directory) ? [] : disk.Files(directory))
+        {
+            if (isKept?.Invoke(name) != true)
+            {
+                disk.DeleteFile(Path.Combine(directory, name));
+            }
+        }
+    }
 
     public static byte[] ReadFile(this IDisk disk, string path)
     {

@@ -65,7 +65,7 @@ internal sealed class Journal
     public bool HasEntriesOf(Guid id) => _files.HaveEntriesOf(id);
 
     /// <inheritdoc cref="JournalFiles.EraseSoon"/>
-    public void EraseSoon() => _files.EraseSoon();
+    public void EraseSoon(Func<JournalFile, bool> isMeant) => _files.EraseSoon(isMeant);
 
     /// <summary>Completes a flush with the next round, or else by the log's own syncs. Never waits.</summary>
     public void Add(IJournaledLog log, SharedFlush flush)

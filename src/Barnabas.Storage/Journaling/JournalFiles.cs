@@ -11,7 +11,7 @@ namespace Barnabas.Storage.Journaling;
 /// <param name="directory">Path of the log directory.</param>
 /// <param name="syncer">The syncer of that directory.</param>
 /// <param name="threads">The threads of that directory.</param>
-/// <param name="raiseGuard">Makes other software refuse the directory.</param>
+/// <param name="raiseGuard">Makes other software refuse the directory, unless it does already.</param>
 /// <param name="context">The storage's services.</param>
 internal sealed class JournalFiles(
     string directory, LogSyncer syncer, SyncThreads threads, Action raiseGuard, StorageContext context)
@@ -150,12 +150,12 @@ internal sealed class JournalFiles(
     /// <summary>Whether a start after a crash might find entries with the id of a note.</summary>
     public bool HaveEntriesOf(Guid id) => Array.Exists(All(), file => file.HasEntriesOf(id));
 
-    /// <summary>Has all records erased soon, as if they had reached their age.</summary>
-    public void EraseSoon()
+    /// <summary>Has the records of some files erased soon, as if they had reached their age.</summary>
+    public void EraseSoon(Func<JournalFile, bool> isMeant)
     {
-        foreach (JournalFile file in All())
+        foreach (JournalFile file in All().Where(isMeant))
         {
-            file.MustErase |= file.DirtySince is not null;
+            file.MustErase = true;
         }
 
         Tend();
@@ -168,9 +168,9 @@ internal sealed class JournalFiles(
         bool hasWork;
         lock (_gate)
         {
-            foreach (JournalFile file in All())
+            foreach (JournalFile file in All().Where(file => file.DirtySince <= oldest))
             {
-                file.MustErase |= file.DirtySince <= oldest;
+                file.MustErase = true;
             }
 
             if (_current is { } current && _currentSince <= oldest && !_busy.Contains(current))
@@ -178,7 +178,16 @@ internal sealed class JournalFiles(
                 // A file that is too large has to give way, even if it is empty.
                 _currentSince = context.Uptime;
                 _sizing.Measure(current);
-                current.MustErase |= !_sizing.Suits(current);
+                if (!_sizing.Suits(current))
+                {
+                    current.MustErase = true;
+                }
+            }
+
+            if (_ready.Exists(static file => file.MustErase))
+            {
+                // That file has to wait for the full ones.
+                _full.ForEach(static full => full.File.MustErase = true);
             }
 
             // The unused file goes first, and only one at a time, so that the rounds always have a file.
@@ -314,6 +323,9 @@ internal sealed class JournalFiles(
         }
 
         Array.ForEach(logs, static log => log.OnEntriesDropped());
+
+        // A tool that manages configuration may have put the original file back.
+        raiseGuard();
         return true;
     }
 

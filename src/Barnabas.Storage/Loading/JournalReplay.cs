@@ -26,6 +26,9 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
     /// <summary>The journal's own directory comes first. The others are searched only if that lacks a note.</summary>
     private readonly List<NotedSegments> _places = [];
     private readonly OrderedDictionary<Guid, (SegmentFile Segment, LogDirectory Directory)> _written = [];
+
+    /// <summary>The ids of the segments that other software has changed since the crash.</summary>
+    private readonly HashSet<Guid> _changed = [];
     private long _bytes;
 
     /// <exception cref="IOException">The disk failed or is full. The journal is then kept.</exception>
@@ -57,7 +60,13 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
         try
         {
             _places.Add(new NotedSegments(directory, context));
-            Outcome[] outcomes = Array.ConvertAll(names, Apply);
+            JournalReader[] files = Array.ConvertAll(names, name => new JournalReader(_disk, _path, name, context.Journal.BlockBytes));
+            if (WasOpenToOthers(names))
+            {
+                Array.ForEach(files, FindChanges);
+            }
+
+            Outcome[] outcomes = Array.ConvertAll(files, Apply);
             context.Threads.ForEachOnDisk(
                 _written.Values, context.MaxSyncsAtOnce, static written => written.Segment.Sync(written.Directory.Syncer));
             return outcomes;
@@ -75,46 +84,57 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
         }
     }
 
-    private Outcome Apply(JournalFileName name)
+    /// <summary>Our clean stop deletes the journal before it lowers the guard or leaves its marker. Format 10 had no guard.</summary>
+    private bool WasOpenToOthers(JournalFileName[] names)
     {
-        var outcome = new Outcome(Path.Combine(_path, name.ToString()), MayHaveBeenPassedBy(name));
-        using IDiskFile file = _disk.Open(outcome.Path, create: false);
-        var round = new JournalRound(context.Journal.BlockBytes, name.IsOfFormat10);
-        int firstBad = int.MaxValue;
-        for (int position = 0, length = (int)Math.Min(file.Length, 1 << 30); position < length;)
-        {
-            if (round.TryRead(file, name.Id, position))
-            {
-                // A crash can tear only the rounds that were not durable yet.
-                outcome.IsDamaged |= round.DurableBelow > firstBad;
-                ApplyEntries(round, outcome);
-                position += round.Size;
-            }
-            else
-            {
-                firstBad = Math.Min(firstBad, position);
-                position += context.Journal.BlockBytes;
-            }
-        }
-
-        return outcome;
+        bool hadGuard = directory.Meta is not null && names.Any(static name => !name.IsOfFormat10);
+        return directory.HadCleanShutdown || (hadGuard && !JournalGuard.IsRaised(_disk, _path));
     }
 
     /// <summary>
-    /// Whether other software may have changed the segments since the crash. Our clean stop deletes the journal before it
-    /// lowers the guard or leaves its marker.
+    /// Finds the segments that contradict an entry. A power cut leaves only zeros or a shorter file. Even that is no longer
+    /// repaired in a log that has been continued or closed since.
     /// </summary>
-    private bool MayHaveBeenPassedBy(JournalFileName name) =>
-        name.IsOfFormat10 || directory.Meta is null ? directory.HadCleanShutdown : !JournalGuard.IsRaised(_disk, _path);
+    private void FindChanges(JournalReader file)
+    {
+        foreach ((Guid id, int position, ReadOnlyMemory<byte> bytes) in file.Entries())
+        {
+            if (PlaceOf(id) is { } place && place.Find(id) is { } segment)
+            {
+                byte[] found = new byte[bytes.Length];
+                using SegmentFile.Use use = segment.Open();
+                use.File.Read(found, position);
+                bool mayLackBytes = place.IsLast(id) && !place.Directory.HadCleanShutdown;
+                if (!Agree(bytes.Span, found, mayLackBytes))
+                {
+                    _changed.Add(id);
+                }
+            }
+        }
+    }
+
+    private static bool Agree(ReadOnlySpan<byte> entry, ReadOnlySpan<byte> found, bool mayLackBytes)
+    {
+        for (int i = 0; i < entry.Length; i++)
+        {
+            if (found[i] != entry[i] && !(mayLackBytes && found[i] == 0))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Also writes bytes that seem to be there: after a failed sync, the page cache may have what the disk lacks.</summary>
-    private void ApplyEntries(JournalRound round, Outcome outcome)
+    private Outcome Apply(JournalReader file)
     {
-        foreach ((Guid id, int position, ReadOnlyMemory<byte> bytes) in round.Entries())
+        HashSet<Guid> unapplied = [];
+        foreach ((Guid id, int position, ReadOnlyMemory<byte> bytes) in file.Entries())
         {
-            if (outcome.WasPassedBy || PlaceOf(id) is not { } place)
+            if (_changed.Contains(id) || PlaceOf(id) is not { } place)
             {
-                outcome.Unapplied.Add(id);
+                unapplied.Add(id);
             }
             else if (place.Find(id) is { } segment)
             {
@@ -123,6 +143,8 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
                 _bytes += bytes.Length;
             }
         }
+
+        return new Outcome(file.Path, file.IsDamaged, unapplied);
     }
 
     /// <summary>Returns the directory that knows an id, if any.</summary>
@@ -153,7 +175,7 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
             NoteLosses();
             StorageLog.JournalDamaged(context.Logger, kept, _places[0].All.Count);
         }
-        else if (outcome.WasPassedBy)
+        else if (directory.HadCleanShutdown || outcome.Unapplied.Overlaps(_changed))
         {
             StorageLog.JournalSkipped(context.Logger, _path, kept);
         }
@@ -177,12 +199,8 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
         });
     }
 
-    /// <summary>What one file had.</summary>
-    private sealed record Outcome(string Path, bool WasPassedBy)
-    {
-        public bool IsDamaged { get; set; }
-
-        /// <summary>The ids of the entries that were neither applied nor obsolete.</summary>
-        public HashSet<Guid> Unapplied { get; } = [];
-    }
+    /// <param name="Path">The journal file.</param>
+    /// <param name="IsDamaged">Whether the file has lost a durable round.</param>
+    /// <param name="Unapplied">The ids of the entries that were neither applied nor obsolete.</param>
+    private sealed record Outcome(string Path, bool IsDamaged, HashSet<Guid> Unapplied);
 }

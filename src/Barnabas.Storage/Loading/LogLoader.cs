@@ -137,7 +137,10 @@ internal sealed class LogLoader
 
         bool isUnchanged = _notes.VoidAbove is null && !_recovery.IsDamaged && _epochs.ContinueSaved(end)
             && _names.Contains(LogFileNames.Of(active, LogFileNames.Log));
-        return isUnchanged && (isAsClosed || journal.HasReplayed(note, _notes, _names, end)) ? note : null;
+
+        // The checkpoint lacks a log that somebody has copied here since the stop, and such a copy may not be synced.
+        bool wasClosedHere = isAsClosed && _options.RecoveryPoint == end;
+        return isUnchanged && (wasClosedHere || journal.HasReplayed(note, _notes, _names, end)) ? note : null;
     }
 
     private string[] CreateDirectory(PartitionLogOptions options)

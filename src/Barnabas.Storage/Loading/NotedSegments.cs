@@ -11,6 +11,7 @@ internal sealed class NotedSegments : IDisposable
     private readonly StorageContext _context;
     private readonly OrderedDictionary<Guid, SegmentFile> _segments = [];
     private readonly HashSet<Guid> _obsolete = [];
+    private readonly HashSet<Guid> _followed = [];
 
     /// <summary>Also searches strays and the originals of moves, which get their records too.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
@@ -29,6 +30,9 @@ internal sealed class NotedSegments : IDisposable
     public IReadOnlyCollection<SegmentFile> All => _segments.Values;
 
     public SegmentFile? Find(Guid id) => _segments.GetValueOrDefault(id);
+
+    /// <summary>Whether the segment of an id is the last of its log.</summary>
+    public bool IsLast(Guid id) => !_followed.Contains(id);
 
     /// <summary>Whether the segment of an id has been sealed, cut or deleted on purpose.</summary>
     public bool IsObsolete(Guid id) => _obsolete.Contains(id);
@@ -69,6 +73,10 @@ internal sealed class NotedSegments : IDisposable
             {
                 // An operator may have copied the directory, so a live log comes before a stray with the same note.
                 _segments[note.Id] = new SegmentFile(_context.OpenFiles, Path.Combine(path, name));
+                if (names.Any(other => LogFileNames.TryParse(other, LogFileNames.Log, out long offset) && offset > note.Offset))
+                {
+                    _followed.Add(note.Id);
+                }
             }
         }
 

@@ -178,23 +178,24 @@ internal sealed class LogMaintenance(
         }
     }
 
-    private bool IsInJournal(string folder) => directory.Journal.IsOn && context.Disk.DirectoryExists(folder)
-        && context.Disk.Files(folder).Any(name => LogNote.ParseOfJournal(name) is { } note && directory.Journal.HasEntriesOf(note.Id));
+    /// <summary>Returns the ids in a folder's notes of which the journal still has entries.</summary>
+    private Guid[] JournaledIn(string folder)
+    {
+        string[] names = directory.Journal.IsOn && context.Disk.DirectoryExists(folder) ? context.Disk.Files(folder) : [];
+        IEnumerable<LogNote> notes = names.Select(LogNote.ParseOfJournal).OfType<LogNote>();
+        return [.. notes.Select(static note => note.Id).Where(directory.Journal.HasEntriesOf)];
+    }
 
     private void Delete(DeletedLogs.Deletion deletion)
     {
         deletion.Log?.CloseHandles();
         try
         {
-            if (IsInJournal(deletion.Path))
+            if (JournaledIn(deletion.Path) is [_, ..] ids)
             {
                 // The notes tell a start that the entries are obsolete. The other files make room at once.
-                foreach (string name in context.Disk.Files(deletion.Path).Where(static name => LogNote.ParseOfJournal(name) is null))
-                {
-                    context.Disk.DeleteFile(Path.Combine(deletion.Path, name));
-                }
-
-                directory.Journal.EraseSoon();
+                context.Disk.DeleteFilesIn(deletion.Path, isKept: static name => LogNote.ParseOfJournal(name) is not null);
+                directory.Journal.EraseSoon(file => Array.Exists(ids, file.HasEntriesOf));
                 deleted.Add(deletion.Path, context.Uptime);
             }
             else if (manager.Moving.Unreported.TryRelease(deletion.Path))

@@ -11,7 +11,7 @@ namespace Barnabas.Storage.Producers;
 /// An entry has one batch, but a producer may retry five. So a producer can have several entries in a row, the oldest batch first.
 /// Apache Kafka and earlier releases let each entry replace the one before, and so load what they would have written.
 /// The format has no field for the time of an append. So if a producer's records are late, its first entry is a copy of its
-/// last entry with that time as the timestamp. Other software loads the copy if it takes the other entries for expired.
+/// last entry with that time as the timestamp. Apache Kafka loads the copy if it takes the other entries for expired.
 /// </remarks>
 internal static class ProducerSnapshotFile
 {

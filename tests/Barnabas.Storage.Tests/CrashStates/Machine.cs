@@ -289,7 +289,7 @@ internal sealed class Machine
     {
         foreach (LogDirectory directory in _process!.Manager.Directories)
         {
-            directory.Journal.EraseSoon();
+            directory.Journal.EraseSoon(static file => file.DirtySince is not null);
         }
 
         _process.RunBackground();

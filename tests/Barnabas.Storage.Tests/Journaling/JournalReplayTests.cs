@@ -37,27 +37,56 @@ public sealed class JournalReplayTests
         Assert.Equal(records, new JournalBench(_bench.AfterPowerCut().State).Disk.ReadFile(SegmentIn(stray!)));
     }
 
-    [Fact]
-    public void An_old_journal_does_not_overwrite_the_records_of_other_software()
+    [Theory]
+    [InlineData("appended")]
+    [InlineData("rolled")]
+    [InlineData("stopped")]
+    public void A_journal_that_other_software_has_skipped_is_kept(string itHas)
     {
         CrashDisk disk = _bench.AfterPowerCut();
         string folder = _bench.Logs[0].DirectoryPath;
         LowerGuard(disk);
-        using (IDiskFile segment = disk.Open(SegmentIn(folder), create: false))
+        byte[] theirs = Batch.Of(baseOffset: 3, leaderEpoch: 1, prefix: "theirs");
+        switch (itHas)
         {
-            segment.Write(Batch.Of(baseOffset: 3, leaderEpoch: 1, prefix: "theirs"), segment.Length);
+            case "appended":
+                disk.ReplaceFile(SegmentIn(folder), [.. disk.ReadFile(SegmentIn(folder)), .. theirs]);
+                break;
+            case "rolled":
+                disk.ReplaceFile(Path.Combine(folder, "00000000000000000003.log"), theirs);
+                break;
+            default:
+                disk.ReplaceFile($"{JournalBench.Directory}/.kafka_cleanshutdown", """{"version":0,"brokerEpoch":7}""");
+                break;
         }
 
-        Assert.StartsWith("theirs", LogFixture.ReadAll(new JournalBench(disk.State).Logs[0])[^1].Value);
+        byte[] segment = disk.ReadFile(SegmentIn(folder));
+
+        JournalBench next = AssertStartKeepsJournal(disk, "Other software has opened");
+
+        Assert.Equal(segment, next.Disk.ReadFile(SegmentIn(folder)));
     }
 
     [Fact]
-    public void A_journal_that_other_software_has_skipped_is_kept()
+    public void A_guard_that_somebody_has_removed_costs_no_record()
     {
         CrashDisk disk = _bench.AfterPowerCut();
         LowerGuard(disk);
 
-        AssertStartKeepsJournal(disk, "Other software may have opened");
+        var next = new JournalBench(disk.State);
+
+        Assert.All(next.Logs, static log => Assert.Equal(4, log.LogEndOffset));
+        Assert.Empty(next.JournalFiles);
+    }
+
+    [Fact]
+    public void A_guard_that_somebody_removes_from_a_running_node_returns()
+    {
+        LowerGuard(_bench.Disk);
+
+        _bench.Pass(TimeSpan.FromMinutes(6));
+
+        Assert.True(JournalGuard.IsRaised(_bench.AfterPowerCut(), JournalBench.Directory));
     }
 
     [Theory]

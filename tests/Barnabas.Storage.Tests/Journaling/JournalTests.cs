@@ -118,6 +118,29 @@ public sealed class JournalTests
     }
 
     [Fact]
+    public void A_partition_that_was_moved_by_hand_is_synced_before_its_first_round()
+    {
+        var bench = JournalBench.Busy();
+        bench.Manager.Shutdown(brokerEpoch: 1);
+        CrashDisk disk = bench.AfterPowerCut();
+        disk.EnsureDirectory("/other/t-0");
+        foreach (string name in disk.Files("/data/t-0"))
+        {
+            using IDiskFile copy = disk.Open($"/other/t-0/{name}", create: true);
+            copy.Write(disk.ReadFile($"/data/t-0/{name}"), 0);
+        }
+
+        disk.DeleteDirectory("/data/t-0");
+        disk.SyncDirectory("/data");
+        var next = new JournalBench(disk.State);
+        next.RunBackground();
+
+        Assert.Contains("SyncFile .log", next.Write(next.Logs[..1]));
+
+        Assert.Equal(OneRound, next.Write(next.Logs[..1]));
+    }
+
+    [Fact]
     public void All_callers_of_a_flush_continue_on_its_thread()
     {
         var bench = JournalBench.Busy();

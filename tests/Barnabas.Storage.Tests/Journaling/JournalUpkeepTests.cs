@@ -41,6 +41,25 @@ public sealed class JournalUpkeepTests
     }
 
     [Fact]
+    public void A_full_file_with_younger_records_does_not_delay_the_erasing()
+    {
+        var bench = JournalBench.Busy();
+        string record = $"{bench.Logs[0].TopicPartition}@{bench.Logs[0].LogEndOffset + 1}";
+        bench.Write(bench.Logs);
+        bench.Write(bench.Logs);
+        bench.Pass(TimeSpan.FromSeconds(280));
+        for (int round = 2; round < 2 * JournalBench.RoundsOfFile; round++)
+        {
+            bench.Write(bench.Logs);
+            bench.RunBackground();
+        }
+
+        Assert.True(JournalHas(bench, record));
+        bench.Pass(TimeSpan.FromMinutes(2));
+        Assert.False(JournalHas(bench, record));
+    }
+
+    [Fact]
     public void The_records_of_a_deleted_log_go_with_its_files()
     {
         var bench = JournalBench.Busy();
