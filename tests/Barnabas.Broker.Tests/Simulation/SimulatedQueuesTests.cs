@@ -27,7 +27,7 @@ public sealed class SimulatedQueuesTests
     [Theory]
     [InlineData(nameof(QueueMistake.ReleasesOnRenew), nameof(QueueAnomaly.TwoHolders), 1)]
     [InlineData(nameof(QueueMistake.ForgetsBatches), nameof(QueueAnomaly.Returned), 1)]
-    [InlineData(nameof(QueueMistake.SkipsHoles), nameof(QueueAnomaly.Skipped), 1)]
+    [InlineData(nameof(QueueMistake.SkipsHoles), nameof(QueueAnomaly.Skipped), 33)]
     [InlineData(nameof(QueueMistake.CountsTwice), nameof(QueueAnomaly.WrongCount), 1)]
     [InlineData(nameof(QueueMistake.IgnoresAcquireMode), nameof(QueueAnomaly.TooManyRecords), 1)]
     [InlineData(nameof(QueueMistake.IgnoresIsolation), nameof(QueueAnomaly.AbortedDelivery), 1)]

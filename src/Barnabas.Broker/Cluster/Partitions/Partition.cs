@@ -37,9 +37,7 @@ internal sealed class Partition
         _consumers = new PartitionWatchers(context.Tasks.Threads);
         _followers = new PartitionWatchers(context.Tasks.Threads);
         _log = log;
-        log.OnStartMovedOrFailed = MakeDue;
-        log.Flusher.OnCaughtUp = CommitFlushed;
-        log.Damage.OnFound = OnDamageFound;
+        Watch(log);
         _context = context;
         Repair = new(this, context);
         _leadership = new(this, context);
@@ -274,20 +272,27 @@ internal sealed class Partition
             return (ErrorCode.ReplicaNotAvailable, false);
         }
 
-        copy.OnStartMovedOrFailed = MakeDue;
-        copy.Flusher.OnCaughtUp = CommitFlushed;
-        copy.Damage.OnFound = OnDamageFound;
+        Watch(copy);
         var result = moving.TryFinish(original, copy, () => _log = copy);
         if (result.IsDone)
         {
-            // Both may have changed while the copy was replacing the original.
-            copy.UpdateConfig(original.Config);
-            copy.Retention.Commits = _leadership;
-            _leadership.OnLogReplaced();
-            EndPolls();
+            OnLogReplaced(original, copy);
         }
 
         return result;
+    }
+
+    /// <summary>Continues with the copy that has replaced this replica's log, or the log of an earlier object for this replica.</summary>
+    internal void OnLogReplaced(PartitionLog original, PartitionLog copy)
+    {
+        Watch(copy);
+        _log = copy;
+
+        // Both may have changed while the copy was replacing the original.
+        copy.UpdateConfig(original.Config);
+        copy.Retention.Commits = _leadership;
+        _leadership.OnLogReplaced();
+        EndPolls();
     }
 
     internal void Report(PartitionEvent happened) => _context.Report(happened);
@@ -454,6 +459,13 @@ internal sealed class Partition
         }
 
         return result with { BaseOffset = result.LastOffset + 1 };
+    }
+
+    private void Watch(PartitionLog log)
+    {
+        log.OnStartMovedOrFailed = MakeDue;
+        log.Flusher.OnCaughtUp = CommitFlushed;
+        log.Damage.OnFound = OnDamageFound;
     }
 
     /// <summary>Whether an append came too late, because the log was replaced in the meantime.</summary>

@@ -170,6 +170,13 @@ internal sealed partial class ReplicaMoves(
             var lastError = ErrorCode.None;
             while (!tasks.IsStopping && logs.Moving.Find(partition.Id) == copy && !partition.Log.IsFailed)
             {
+                if (HostOf(copy) is not { } current)
+                {
+                    await tasks.DelayAsync(Pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    continue;
+                }
+
+                partition = current;
                 var (error, failure) = await TryCopyAsync(partition, copy).ConfigureAwait(false);
                 if (error != ErrorCode.None && error != lastError && logs.Moving.Find(partition.Id) == copy)
                 {
@@ -204,6 +211,13 @@ internal sealed partial class ReplicaMoves(
                 _running.Remove(copy);
             }
         }
+    }
+
+    /// <summary>Returns null while the replica is offline, as on a stalled disk. It then returns as another object.</summary>
+    private Partition? HostOf(PartitionLog copy)
+    {
+        partitions.FindReplica(copy.TopicPartition.Topic, copy.TopicPartition.Partition, out var partition);
+        return partition?.TopicId == copy.TopicId ? partition : null;
     }
 
     private void ReportHeldUp(Partition partition, PartitionLog copy, ErrorCode error, Exception? failure)
@@ -265,6 +279,13 @@ internal sealed partial class ReplicaMoves(
         (error, bool isDone) = partition.TryReplaceLog(copy, logs.Moving);
         if (isDone)
         {
+            if (HostOf(copy) is { } reopened && reopened != partition)
+            {
+                // The replica has gone offline and returned during the last step.
+                partition = reopened;
+                partition.OnLogReplaced(partition.Log, copy);
+            }
+
             report(new ReplicationEvent.Moved(partition.Id, copy.DirectoryPath));
         }
 
