@@ -13,8 +13,11 @@ namespace Barnabas.Broker.Tests.LogDirs;
 
 public sealed class ReplicaMovesTests
 {
-    [Fact]
-    public async Task Move_is_retried_after_an_unexpected_exception()
+    /// <summary>A stalled disk takes a replica offline, and the replica is then opened again.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Move_is_retried_after_an_unexpected_exception_and_ends_on_the_current_replica(bool isReopened)
     {
         var time = new ManualTime();
         var configuration = BrokerConfiguration.Parse(new Dictionary<string, string> { ["node.id"] = "1", ["log.dirs"] = "/a,/b" });
@@ -29,8 +32,16 @@ public sealed class ReplicaMovesTests
             partitions, logs, new(configuration), new(new(11, 1000), new FailsOnce()), moved.SetResult, tasks, happened => happened.Report(lines, null), lines);
 
         Assert.Equal(ErrorCode.None, moves.Begin(id, logs.Directories[1].DirectoryPath));
+        if (isReopened)
+        {
+            partitions.Put(id.Topic, topicId, [SoleReplica.Of(logs.Get(id)!, topicId)], []);
+        }
 
-        Assert.Same(logs.Directories[1], logs.DirectoryOf((await time.RunAsync(moved.Task)).Log));
+        Partition reported = await time.RunAsync(moved.Task);
+
+        partitions.FindReplica(id.Topic, id.Partition, out Partition? current);
+        Assert.Same(current, reported);
+        Assert.Same(logs.Directories[1], logs.DirectoryOf(reported.Log));
         Assert.Single(lines.Texts, static line => line.Contains("is retried", StringComparison.Ordinal));
     }
 
