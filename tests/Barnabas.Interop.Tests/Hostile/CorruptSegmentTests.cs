@@ -26,6 +26,9 @@ public sealed class CorruptSegmentTests
         }
 
         await broker.KillAsync();
+
+        // Otherwise the start would repair the byte from the journal.
+        await broker.ReplayJournalAsync();
         int position = batch * sent.Length;
         string file = Path.Combine(broker.PartitionDirectory("t", 0), Segment);
         Flip(file, position + offsetInBatch);
