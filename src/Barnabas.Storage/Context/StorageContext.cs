@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using Barnabas.Memory;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Disk.Watching;
@@ -193,7 +192,9 @@ internal sealed record StorageContext
     }
 
     /// <summary>A journal holds the bytes of producers, who could imitate its rounds if they knew its ids.</summary>
-    internal Guid NewJournalId() => Journal.HasSeededIds ? NewId() : new Guid(RandomNumberGenerator.GetBytes(16));
+#pragma warning disable RS0030 // It reads the system's secure generator. RandomNumberGenerator would load OpenSSL at each start.
+    internal Guid NewJournalId() => Journal.HasSeededIds ? NewId() : Guid.NewGuid();
+#pragma warning restore RS0030
 
     internal Guid NewId()
     {
