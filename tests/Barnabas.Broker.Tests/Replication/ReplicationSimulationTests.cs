@@ -22,6 +22,7 @@ public sealed class ReplicationSimulationTests
         [Mistake.ForgetToTruncate] = 6,
         [Mistake.JoinBelowHighWatermark] = 2,
         [Mistake.MoveEpochStart] = 4,
+        [Mistake.ReopenTransactions] = 4,
         [Mistake.TrustStaleEpoch] = 7,
     };
 
