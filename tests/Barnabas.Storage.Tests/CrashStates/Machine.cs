@@ -298,6 +298,14 @@ internal sealed class Machine
 
     private void Cut(long end, bool waits)
     {
+        if (!Ledger.SetAside.IsEmpty)
+        {
+            // A crash may have undone a move to a stray, or have left one file with both names. This cut then removes
+            // those batches on purpose, and asks for no copy.
+            List<StoredBatch> inLog = Observation.Of(Log, _scenario, _disk).Batches;
+            Ledger = Ledger with { SetAside = Ledger.SetAside.RemoveAll(batch => batch.Last >= end && inLog.Contains(batch)) };
+        }
+
         bool isEmptied = end <= Log.LogStartOffset || end < Log.LocalLogStartOffset;
         Ledger = isEmptied ? EmptiedAt(Math.Min(end, Log.LogStartOffset)) : Ledger.WithEach(history => history.BeingCutAt(end)).Becoming(Current.CutAt(end));
         Truncate(waits, () => waits ? Log.TruncateTo(end) : Log.TruncateTo(end, _epoch));
