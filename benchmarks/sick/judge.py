@@ -1,5 +1,4 @@
 """Finds the cells in which a broker is worse than another one, beyond the bounds of docs/operate/failover.md."""
-import math
 from typing import Iterator
 
 # A wait is clearly longer beyond both. librdkafka's timers alone move a wait by a second.
@@ -8,37 +7,18 @@ WAIT_SLACK_SECONDS = 1.5
 # librdkafka's search for a new coordinator moves a wait by two seconds between runs of the same broker.
 WIDER_SLACK_SECONDS = {("librdkafka", "group"): 2.5, ("librdkafka", "transactions"): 2.5}
 
-# With acks=1, a leader loses what its followers had not fetched when the trouble began.
-UNFETCHED_SECONDS = 0.2
-SUDDEN_TROUBLES = {"kill", "pause", "freeze", "stalls", "slow-disk", "hung-disk"}
-# A leader that is cut off also loses what it acknowledges before it can know, and after its session.
-UNAWARE_SECONDS = 2
-SESSION_SECONDS = 9
-# Here the leader doubts that it still leads, so acks=1 may wait as long as acks=all.
-DOUBTFUL_TROUBLES = {"stalls", "slow-disk", "cut"}
-
 # A retry without idempotence may double a record, except at a clean stop.
 IDEMPOTENT_PRODUCERS = {"acks-all", "transactions"}
 PRODUCERS = IDEMPOTENT_PRODUCERS | {"acks-1", "busy"}
 
 
-def _allowed_loss(cell: dict) -> int:
-    """Of a producer with acks=1."""
-    if cell["trouble"] == "cut":
-        seconds = UNFETCHED_SECONDS + UNAWARE_SECONDS + max(0, cell["trouble_s"] - SESSION_SECONDS)
-    else:
-        seconds = UNFETCHED_SECONDS if cell["trouble"] in SUDDEN_TROUBLES else 0
-    return math.ceil(seconds * cell["partition_rate"])
-
-
 def _compare(cell: dict, other: dict, library: str, client: str) -> Iterator[str]:
     ours, theirs = cell["clients"][library][client], other["clients"][library][client]
-    usual_wait = theirs["longest_s"]
     if client == "acks-1":
-        if ours["lost"] > max(theirs["lost"], _allowed_loss(cell)):
-            yield f"{ours['lost']} records lost, against {theirs['lost']}"
-        if cell["trouble"] in DOUBTFUL_TROUBLES:
-            usual_wait = max(usual_wait, cell["clients"][library]["acks-all"]["longest_s"])
+        # It waits for the commit, so it may fare as badly as acks=all, which is judged by itself.
+        careful = cell["clients"][library]["acks-all"]
+        theirs = {key: max(theirs[key], careful[key]) for key in ("longest_s", "failed", "is_unfinished")}
+    usual_wait = theirs["longest_s"]
     if ours["failed"] > theirs["failed"]:
         yield f"{ours['failed']} sends failed, against {theirs['failed']}"
     if ours["is_unfinished"] and not theirs["is_unfinished"]:
@@ -51,7 +31,7 @@ def _judge_cell(cell: dict, others: list[dict]) -> Iterator[str]:
     for library, clients in cell["clients"].items():
         for client, figures in clients.items():
             where = f"{cell['trouble']}, {client}, {library}"
-            if figures["lost"] and client != "acks-1":
+            if figures["lost"]:
                 yield f"{where}: {figures['lost']} records lost"
             if figures["doubled"] and client in (PRODUCERS if cell["trouble"] == "restart" else IDEMPOTENT_PRODUCERS):
                 yield f"{where}: {figures['doubled']} records doubled"

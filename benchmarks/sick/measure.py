@@ -59,7 +59,6 @@ def measure(cluster: Cluster, trouble: str, libraries: dict[str, list[str]], log
         "trouble_s": round(ended - began, 1),
         "under_replicated_s": round(watch.under_replicated_seconds, 1),
         "is_healed": is_healed,
-        "partition_rate": settings.RATE / len(NODES),
         "clients": {name: load.figures(began, ended, stopped) for name, load in loads.items()},
         "client_errors": {name: load.errors() for name, load in loads.items()},
     }

@@ -180,6 +180,6 @@ internal sealed class RecoverQuorumTool : Tool
     {
         yield return $"Node {node.NodeId} is now the only voter. A copy of its previous metadata log is in {copy}.";
         yield return "Start this node, restart the brokers, and replace the lost nodes: see docs/operate/lost-majority.md.";
-        yield return "Until then, partitions with fewer replicas than min.insync.replicas take no writes with acks=all.";
+        yield return "Until then, partitions with fewer replicas than min.insync.replicas refuse writes.";
     }
 }

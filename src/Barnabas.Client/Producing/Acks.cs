@@ -9,6 +9,9 @@ public enum Acks : short
     /// <summary>No broker: offsets are unknown, and lost records go unnoticed.</summary>
     None = 0,
 
-    /// <summary>Only the leader.</summary>
+    /// <summary>
+    /// Only the leader, on Apache Kafka. Barnabas waits for all in-sync replicas, unless the topic has opted out with
+    /// <c>barnabas.replicate.before.ack</c> or <c>barnabas.flush.before.ack</c>.
+    /// </summary>
     Leader = 1,
 }

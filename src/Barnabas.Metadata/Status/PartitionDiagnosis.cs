@@ -46,7 +46,7 @@ internal sealed class PartitionDiagnosis
             static id => $"Bring back the missing replicas. If they are lost, `barnabas why partition {id}` shows how to go on."),
         Summarize(
             ProblemKind.PartitionsBelowMinIsr,
-            "below min.insync.replicas: producers with acks=all cannot write there",
+            "below min.insync.replicas: producers cannot write there",
             static id => "Bring back the missing replicas. To accept writes with fewer copies meanwhile, at the risk of losing "
                 + $"them, run `barnabas topics set {id.Topic} min.insync.replicas=1`."),
         Summarize(

@@ -49,7 +49,7 @@ internal sealed record Notice(string Code, string Text, string Fix)
         where merged.Partitions.Count > 0
         select new Notice(
             merged.Code,
-            $"These topics inherit min.insync.replicas=1, so acks=all can succeed with a single copy: {StatusWords.Listed(merged.Topics)}.",
+            $"These topics inherit min.insync.replicas=1, so a write can succeed with a single copy: {StatusWords.Listed(merged.Topics)}.",
             "Run `barnabas configs --bootstrap-server HOST:PORT --alter --broker-defaults --delete-config min.insync.replicas`, "
             + "and delete the key from the brokers' files.");
 

@@ -50,7 +50,7 @@ internal sealed class TopicReport(TopicsTool flags, Invocation run, IAdminClient
                 run.Out.Flush();
                 run.Context.Error.WriteLine(
                     $"Warning: {topic.Topic.Name} has {Wording.Count(count, "partition")} with all replicas in sync, but with fewer replicas "
-                    + $"than {MinInSyncReplicas}={topic.MinInSync}. Barnabas accepts writes with acks=all there. Add replicas, or lower the setting.");
+                    + $"than {MinInSyncReplicas}={topic.MinInSync}. Barnabas accepts writes there. Add replicas, or lower the setting.");
             }
         }
     }

@@ -38,9 +38,22 @@ public sealed class TopicConfigurationTests
         BrokerConfiguration broker = BrokerConfiguration.Parse(SettingsIn($"node.id=1 {ofBroker}"));
 
         Assert.Equal(flushMessages, broker.ForTopic(SettingsIn(ofTopic)).Log.FlushMessages);
+    }
 
-        static Dictionary<string, string> SettingsIn(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            .Select(static setting => setting.Split('=')).ToDictionary(static pair => pair[0], static pair => pair[1]);
+    [Theory]
+    [InlineData("", "", true)]
+    [InlineData("barnabas.replicate.before.ack=false", "", false)]
+    [InlineData("", "barnabas.replicate.before.ack=false", false)]
+    [InlineData("barnabas.replicate.before.ack=false", "barnabas.replicate.before.ack=true", true)]
+    [InlineData("barnabas.flush.before.ack=false", "", false)]
+    [InlineData("", "barnabas.flush.before.ack=false", false)]
+    [InlineData("barnabas.flush.before.ack=false", "barnabas.flush.before.ack=true", true)]
+    [InlineData("barnabas.replicate.before.ack=true", "barnabas.flush.before.ack=false", true)]
+    public void Acks_1_follows_its_own_key_and_then_that_of_the_flush(string ofBroker, string ofTopic, bool replicates)
+    {
+        BrokerConfiguration broker = BrokerConfiguration.Parse(SettingsIn($"node.id=1 {ofBroker}"));
+
+        Assert.Equal(replicates, broker.ForTopic(SettingsIn(ofTopic)).ReplicatesBeforeAck);
     }
 
     [Fact]
@@ -192,4 +205,7 @@ public sealed class TopicConfigurationTests
     [InlineData("compact,delete", "compact,other", "delete")]
     public void Subtract_takes_away(string? current, string elements, string result) =>
         Assert.Equal(result, ConfigListEdit.Subtract(ConfigTable.Topic["cleanup.policy"], current, elements));
+
+    private static Dictionary<string, string> SettingsIn(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        .Select(static setting => setting.Split('=')).ToDictionary(static pair => pair[0], static pair => pair[1]);
 }

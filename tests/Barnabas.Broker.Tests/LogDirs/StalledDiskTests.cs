@@ -209,7 +209,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
     [Fact]
     public async Task New_leader_of_a_stalled_partition_does_not_stop_the_metadata()
     {
-        var other = await _site.StartBrokerAsync(2, settings: LongLag);
+        var other = await _site.StartBrokerAsync(2, settings: [LongLag, "barnabas.replicate.before.ack=false"]);
         await StartAsync([2, 1], other);
         _disk.Freeze();
         var request = EmbeddedBroker.ProduceRequestOf(Cold, 0, "x");

@@ -19,7 +19,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Broker.Tests.Membership;
 
-/// <summary>Broker 1 stops. Broker 2 is in sync in the first partition, but not in the second. The test plays it and the controller.</summary>
+/// <summary>
+/// Broker 1 stops. Broker 2 is in sync in the first partition, but not in the second. The test plays it and the controller.
+/// Unless a test says otherwise, acks=1 has Kafka's meaning.
+/// </summary>
 public sealed class CleanHandoverTests : IDisposable
 {
     private const short ProduceVersion = 9;
@@ -187,6 +190,22 @@ public sealed class CleanHandoverTests : IDisposable
         Assert.Equal(ErrorCode.NotLeaderOrFollower, await held);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, await ProduceAsync(_shared, AcksLeader));
         Assert.Equal(0, _shared.Log.LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(0, 5000)]
+    [InlineData(8000, 8000)]
+    public async Task Acks_1_waits_at_least_five_seconds_for_a_follower(int timeoutMs, int waitMs)
+    {
+        _shared.ReplicatesBeforeAck = true;
+        ProduceRequest request = RequestOf(_shared, AcksLeader, producerId: -1);
+        request.TimeoutMs = timeoutMs;
+
+        var asking = _requests.AskAsync("PLAINTEXT", request, ProduceVersion);
+        await _time.PassAsync(TimeSpan.FromMilliseconds(waitMs), TimeSpan.FromMilliseconds(waitMs));
+
+        var response = (ProduceResponse)await asking.WaitAsync(Bound);
+        Assert.Equal(ErrorCode.RequestTimedOut, response.Responses[0].PartitionResponses[0].ErrorCode);
     }
 
     [Fact]

@@ -17,6 +17,7 @@ public sealed class DurableByDefaultTests : IAsyncLifetime
     private const short AcksNone = 0;
 
     private readonly Dictionary<int, (KafkaBroker Broker, TestDisk Disk)> _nodes = [];
+    private readonly TaskCompletionSource _released = new();
     private QuorumSite _site = null!;
 
     private KafkaBroker Leader => _nodes[1].Broker;
@@ -25,6 +26,7 @@ public sealed class DurableByDefaultTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
+        _released.SetResult();
         foreach (var (_, disk) in _nodes.Values)
         {
             disk.Resume();
@@ -39,6 +41,7 @@ public sealed class DurableByDefaultTests : IAsyncLifetime
     [InlineData(-1, 2, 2)]
     [InlineData(1, 1, 1)]
     [InlineData(1, 2, 1)]
+    [InlineData(1, 2, 2)]
     public async Task A_record_is_neither_acknowledged_nor_read_before_its_flush(short acks, int replicas, int slowBroker)
     {
         await StartAsync(replicas);
@@ -69,6 +72,20 @@ public sealed class DurableByDefaultTests : IAsyncLifetime
         Assert.Empty(await ReadAsync(maxWaitMs: 100));
         _nodes[1].Disk.Resume();
         Assert.Equal(["new"], await ReadAsync(maxWaitMs: 30_000));
+    }
+
+    [Theory]
+    [InlineData("barnabas.replicate.before.ack=false")]
+    [InlineData("barnabas.flush.before.ack=false")]
+    public async Task Acks_1_waits_for_no_follower_after_an_opt_out(string setting)
+    {
+        await StartAsync(replicas: 2, setting, "replica.lag.time.max.ms=600000");
+        _nodes[2].Disk.OnWrite = _released.Task.Wait;
+
+        var response = await ZooKeeperSite.CallAsync(Leader, RequestOf(acks: 1), 9);
+
+        Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
+        Assert.Equal(1, ReplicaOn(1).HighWatermark);
     }
 
     [Fact]

@@ -192,7 +192,11 @@ public sealed class LostDiskTests
         var topic = new NewTopic(Topic)
         {
             Assignments = [.. Enumerable.Repeat(replicas, Partitions)],
-            Configs = ImmutableDictionary<string, string>.Empty.Add("internal.segment.bytes", "1000"),
+
+            // Some tests break the disk with acks=1 while the followers are cut off.
+            Configs = ImmutableDictionary<string, string>.Empty
+                .Add("internal.segment.bytes", "1000")
+                .Add("barnabas.replicate.before.ack", "false"),
         };
         (await kafka.Admin.CreateTopicsAsync([topic])).EnsureSuccess();
         int[] lost = [];

@@ -1,29 +1,94 @@
 using System.Collections.Immutable;
-using Barnabas.Client.Errors;
-using Barnabas.Client.Producing;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Broker.Tests.ZooKeeperMode;
+using Barnabas.Client.Administration.Configs;
+using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
 
 namespace Barnabas.Broker.Tests.Replication;
 
-public sealed class MinInSyncTests
+/// <summary>Broker 1 leads every partition, and broker 3 is stopped.</summary>
+public sealed class MinInSyncTests : IAsyncLifetime
 {
-    [Fact]
-    public async Task Partition_with_too_few_replicas_in_sync_refuses_only_acks_all()
+    private const string Replicate = "barnabas.replicate.before.ack";
+    private const short AcksNone = 0;
+    private const short AcksLeader = 1;
+    private const short AcksAll = -1;
+
+    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
+
+    private KafkaCluster _kafka = null!;
+
+    private KafkaBroker Leader => _kafka.Node(1).Broker;
+
+    public async ValueTask InitializeAsync()
     {
-        await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 3, InMemoryDisk = true, InMemoryConnections = true });
-        var configs = ImmutableDictionary<string, string>.Empty.Add("min.insync.replicas", "2");
-        (await kafka.Admin.CreateTopicsAsync([new("orders") { Assignments = [[1, 2]], Configs = configs }])).EnsureSuccess();
-        await kafka.Node(2).StopAsync();
-        // Metadata is applied in order, so a broker that takes records of this topic knows that the other has left.
-        (await kafka.Admin.CreateTopicsAsync([new("later") { Assignments = [[1]] }])).EnsureSuccess();
-        await using var careful = kafka.CreateProducer<int, int>(new() { Acks = Acks.All, EnableIdempotence = false, Retries = 0 });
-        await using var hasty = kafka.CreateProducer<int, int>(new() { Acks = Acks.Leader, EnableIdempotence = false });
-        await hasty.SendAsync(new("later", 0, 0));
+        _kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions { Brokers = 3, InMemoryDisk = true });
+        await _kafka.Node(3).StopAsync();
+    }
 
-        var refusal = await Assert.ThrowsAnyAsync<KafkaException>(() => careful.SendAsync(new("orders", 0, 0)));
+    public ValueTask DisposeAsync() => _kafka.DisposeAsync();
 
-        Assert.Equal(ErrorCode.NotEnoughReplicas, refusal.Code);
-        Assert.Equal(0, (await hasty.SendAsync(new("orders", 0, 1))).Offset);
+    [Fact]
+    public async Task Too_few_replicas_in_sync_refuse_acks_1_unless_the_topic_has_opted_out()
+    {
+        Partition orders = await CreateAsync("orders", [1, 3], minimum: 2);
+        await CreateAsync("clicks", [1, 3], minimum: 2, (Replicate, "false"));
+        await CreateAsync("views", [1, 3], minimum: 2, ("barnabas.flush.before.ack", "false"));
+
+        Assert.Equal(
+            [ErrorCode.NotEnoughReplicas, ErrorCode.None, ErrorCode.None],
+            await ProduceAsync(AcksLeader, "orders", "clicks", "views"));
+        Assert.Equal(
+            [ErrorCode.NotEnoughReplicas, ErrorCode.NotEnoughReplicas],
+            await ProduceAsync(AcksAll, "orders", "clicks"));
+        Assert.Equal(0, orders.Log.LogEndOffset);
+
+        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> change = new()
+        {
+            [ConfigResource.Topic("orders")] = [ConfigAlteration.Set(Replicate, "false")],
+        };
+        (await _kafka.Admin.IncrementalAlterConfigsAsync(change)).EnsureSuccess();
+        await Poll.UntilAsync("the leader has the setting", Bound, () => !orders.ReplicatesBeforeAck);
+        Assert.Equal([ErrorCode.None], await ProduceAsync(AcksLeader, "orders"));
+    }
+
+    [Fact]
+    public async Task Too_few_replicas_in_sync_take_acks_0()
+    {
+        Partition orders = await CreateAsync("orders", [1, 3], minimum: 2);
+        await using var connection = await KafkaConnection.ConnectAsync(
+            "127.0.0.1", Leader.Listeners[0].Port, new KafkaConnectionOptions(), TimeProvider.System);
+
+        await connection.SendWithoutResponseAsync(EmbeddedBroker.Encode(RequestOf(AcksNone, "orders"), 9));
+
+        await Poll.UntilAsync("the record is written", Bound, () => orders.Log.LogEndOffset == 1);
+    }
+
+    private static ProduceRequest RequestOf(short acks, params string[] topics) => new()
+    {
+        Acks = acks,
+        TimeoutMs = 30_000,
+        TopicData = [.. topics.Select(static topic => EmbeddedBroker.ProduceRequestOf(topic, 0, "x").TopicData[0])],
+    };
+
+    private async Task<IEnumerable<ErrorCode>> ProduceAsync(short acks, params string[] topics)
+    {
+        ProduceResponse response = await ZooKeeperSite.CallAsync(Leader, RequestOf(acks, topics), 9);
+        return response.Responses.Select(static topic => topic.PartitionResponses[0].ErrorCode);
+    }
+
+    private async Task<Partition> CreateAsync(string topic, int[] replicas, int minimum, params (string Key, string Value)[] settings)
+    {
+        var configs = settings.ToImmutableDictionary(static setting => setting.Key, static setting => setting.Value)
+            .Add("min.insync.replicas", $"{minimum}");
+        (await _kafka.Admin.CreateTopicsAsync([new(topic) { Assignments = [[.. replicas]], Configs = configs }])).EnsureSuccess();
+        Partition? partition = null;
+        await Poll.UntilAsync(
+            $"broker 1 leads {topic}", Bound, () => Leader.Partitions.Find(topic, 0, out partition) == ErrorCode.None);
+        return partition!;
     }
 }

@@ -107,6 +107,7 @@ public sealed class RackTests
                 ["replica.selector.class"] = "org.apache.kafka.common.replica.RackAwareReplicaSelector",
                 ["replica.lag.time.max.ms"] = $"{Forever}",
                 ["log.dir.failure.timeout.ms"] = $"{Forever}",
+                ["barnabas.replicate.before.ack"] = "false",
             },
         });
         (await kafka.Admin.CreateTopicsAsync([new NewTopic("orders") { Assignments = [[1, 2]] }])).EnsureSuccess();

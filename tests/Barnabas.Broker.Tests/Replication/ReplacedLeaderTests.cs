@@ -10,7 +10,10 @@ using ClientPartition = Barnabas.Client.TopicPartition;
 
 namespace Barnabas.Broker.Tests.Replication;
 
-/// <summary>Nodes of which a leader is replaced while it runs. Kafka's own timeouts are so long that none of them can help.</summary>
+/// <summary>
+/// Nodes of which a leader is replaced while it runs. Kafka's own timeouts are so long that none of them can help, and
+/// acks=1 has Kafka's meaning.
+/// </summary>
 [Slow]
 public sealed class ReplacedLeaderTests
 {
@@ -139,6 +142,7 @@ public sealed class ReplacedLeaderTests
         Configuration = new Dictionary<string, string>
         {
             [Bypass] = bypasses ? "true" : "false",
+            ["barnabas.replicate.before.ack"] = "false",
             ["transaction.state.log.num.partitions"] = "1",
             ["transaction.state.log.replication.factor"] = "1",
             ["transaction.state.log.min.isr"] = "1",

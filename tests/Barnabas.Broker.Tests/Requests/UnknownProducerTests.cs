@@ -193,8 +193,11 @@ public sealed class UnknownProducerTests : IAsyncLifetime
         return partition!;
     }
 
+    /// <summary>With the opt-out, a test chooses by its acks whether a batch is refused for lack of replicas.</summary>
     private Task<KafkaBroker> StartAsync(int id) => _site.StartBrokerAsync(
-        id, adjust: static options => options with { HeapBytes = HeapBytes }, settings: "compression.type=uncompressed");
+        id,
+        adjust: static options => options with { HeapBytes = HeapBytes },
+        settings: ["compression.type=uncompressed", "barnabas.replicate.before.ack=false"]);
 
     private async Task ConnectAsync() =>
         _connection = await KafkaConnection.ConnectAsync("127.0.0.1", _broker.Listeners[0].Port, new KafkaConnectionOptions(), TimeProvider.System);

@@ -117,7 +117,7 @@ public sealed class StoreUpkeepTests
             await site.StartBrokerAsync(id, adjust: static options => options with { Disk = SmallDisk.Create(4 << 20) });
         }
 
-        await site.CreateTopicAsync(Topic, "internal.segment.bytes=500000");
+        await site.CreateTopicAsync(Topic, "internal.segment.bytes=500000", "barnabas.replicate.before.ack=false");
         await site.ProduceAsync(Topic, 1);
         int probes = 0;
         site.Store.Outcome = (call, key) =>

@@ -16,7 +16,7 @@ public sealed class FailingDiskTests
         var disk = FreezableDisk.Create();
         var lines = new LogLines();
         await using var site = await ZooKeeperSite.StartAsync();
-        var other = await site.StartBrokerAsync(2);
+        var other = await site.StartBrokerAsync(2, "barnabas.replicate.before.ack=false");
         (site.Disk, site.Logging) = (disk.Disk, lines);
         var broker = await site.StartBrokerAsync(1, $"log.dirs={FreezableDisk.Cold},{FreezableDisk.Warm}");
         await site.CreateTopicAsync(Cold, 2, 1);

@@ -24,7 +24,7 @@ public sealed class KillStormTests
         };
         await broker.StartAsync();
         await TopicAdmin.CreateAsync(broker.Port, "storm", Partitions);
-        using var producer = new StormProducer(broker.Bootstrap, "storm", Partitions);
+        using var producer = StormProducer.Idempotent(broker.Bootstrap, "storm", Partitions);
         var random = new Random(Seed);
 
         for (int kill = 0; kill < Kills; kill++)

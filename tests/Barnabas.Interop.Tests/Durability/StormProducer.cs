@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Barnabas.Interop.Tests.Durability;
 
-/// <summary>The storm script as a process: its delivery reports are collected as they come. Owned by one test.</summary>
+/// <summary>A producer's script as a process: its delivery reports are collected as they come. Owned by one test.</summary>
 internal sealed class StormProducer : IDisposable
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(150);
@@ -13,9 +13,9 @@ internal sealed class StormProducer : IDisposable
     private readonly ConcurrentQueue<Delivery> _delivered = new();
     private readonly ConcurrentQueue<string> _failures = new();
 
-    public StormProducer(string bootstrap, string topic, int partitions)
+    private StormProducer(Process process)
     {
-        _process = Tool.StartPython("confluent_kafka", "storm_producer.py", [bootstrap, topic, $"{partitions}"]);
+        _process = process;
         _process.ErrorDataReceived += (_, line) => NoteFailure(line.Data);
         _process.BeginErrorReadLine();
         _reading = ReadAsync();
@@ -28,13 +28,21 @@ internal sealed class StormProducer : IDisposable
 
     public IReadOnlyCollection<Delivery> Delivered => _delivered;
 
+    /// <summary>Starts librdkafka with idempotence. Each of its sends has to succeed.</summary>
+    public static StormProducer Idempotent(string bootstrap, string topic, int partitions) =>
+        new(Tool.StartPython("confluent_kafka", "storm_producer.py", [bootstrap, topic, $"{partitions}"]));
+
+    /// <summary>Starts kafka-python with its defaults. Its sends may fail.</summary>
+    public static StormProducer WithDefaults(string bootstrap, string topic, int partitions) =>
+        new(Tool.StartPython("kafka", "default_producer.py", [bootstrap, topic, $"{partitions}"]));
+
     public Task AwaitMoreAsync(int more)
     {
         int target = Count + more;
         return Poll.UntilAsync($"{more} more acknowledged messages; failures: {string.Join('\n', _failures.Take(3))}", Bound, () => Count >= target || !_failures.IsEmpty);
     }
 
-    /// <summary>Ends the producer after it has flushed; every message must have been acknowledged.</summary>
+    /// <summary>Ends the producer after it has flushed. The script must have reported no failure.</summary>
     public async Task FinishAsync()
     {
         _process.StandardInput.Close();

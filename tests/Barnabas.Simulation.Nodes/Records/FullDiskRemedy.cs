@@ -23,7 +23,13 @@ internal sealed class FullDiskRemedy(Client client, Machines machines, short rep
     private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(10);
 
     private readonly TopicRoute _route = new(
-        client, new TopicPlan(Topic, Partitions: 1) { Replicas = replicas, LocalRetentionMs = isTiered ? FollowsTotalRetention : null });
+        client,
+        new TopicPlan(Topic, Partitions: 1)
+        {
+            Replicas = replicas,
+            LocalRetentionMs = isTiered ? FollowsTotalRetention : null,
+            OptsOutOfCommit = true,
+        });
 
     public bool IsDone { get; private set; }
 

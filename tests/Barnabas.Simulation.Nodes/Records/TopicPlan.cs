@@ -9,6 +9,8 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
     /// <summary>The topic that every run of <see cref="SimulatedCluster"/> has.</summary>
     public const string Lasting = "records";
 
+    public const string ReplicateKey = "barnabas.replicate.before.ack";
+
     /// <summary>About two seconds of writing, so that a replica often has a record when it leaves, but not its tombstone.</summary>
     public const int TombstoneDistance = 22;
 
@@ -42,13 +44,16 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
     /// <summary>Whether its tiering is switched off at times, which gives up the records that are only in the store.</summary>
     public bool IsSwitched { get; init; }
 
+    /// <summary>Whether its leaders acknowledge acks=1 alone, as Apache Kafka's do.</summary>
+    public bool OptsOutOfCommit { get; init; }
+
     public KeyValuePair<string, string>[] MoreConfigs { get; init; } = [];
 
     public KeyValuePair<string, string>[] TieringConfigs => LocalRetentionMs is null
         ? []
         : [new("remote.storage.enable", "true"), new("remote.log.copy.disable", "false"), new("local.retention.ms", $"{LocalRetentionMs}")];
 
-    public Dictionary<string, string> Configs => new([.. MoreConfigs, .. TieringConfigs])
+    public Dictionary<string, string> Configs => new([.. MoreConfigs, .. TieringConfigs, .. AcksConfigs])
     {
         ["min.insync.replicas"] = IsUnclean ? "1" : "2",
         ["unclean.leader.election.enable"] = IsUnclean ? "true" : "false",
@@ -57,6 +62,9 @@ internal sealed record TopicPlan(string Name, int Partitions = 2)
         ["segment.ms"] = IsCompacted || IsTrimmed || LocalRetentionMs is not null ? "2000" : "600000",
         ["cleanup.policy"] = !IsCompacted ? "delete" : IsTrimmed ? "compact,delete" : "compact",
     };
+
+    /// <summary>An unclean election is tested best with logs whose ends differ.</summary>
+    private KeyValuePair<string, string>[] AcksConfigs => OptsOutOfCommit || IsUnclean ? [new(ReplicateKey, "false")] : [];
 
     /// <summary>Whether the record with a number deletes the one that came <see cref="TombstoneDistance"/> before it, which has a key of its own.</summary>
     public bool IsTombstone(int value) => HasTombstones && value > TombstoneDistance && value % 4 == 3;

@@ -1,6 +1,6 @@
 namespace Barnabas.Simulation.Nodes.Sickness;
 
-/// <summary>The sickness of a node, and the records with acks=1 that it may cost.</summary>
+/// <summary>The sickness of a node, and the records with acks=1 that it may cost a topic that has opted out.</summary>
 /// <param name="Victim">The id of the node.</param>
 /// <param name="Ailment">What is wrong with it.</param>
 /// <param name="BeganAt">In the ticks of <see cref="World.Now"/>.</param>

@@ -8,7 +8,8 @@ namespace Barnabas.Simulation.Nodes.Sickness;
 
 /// <summary>
 /// One node falls sick, recovers, and gets its leaderships back. Nothing else fails, so the promises are
-/// exact: acks=1 loses only what the <see cref="Episode"/> excuses, and <see cref="SteadyTransactions"/> go on.
+/// exact: acks=1 loses nothing, or after an opt-out only what the <see cref="Episode"/> excuses, and
+/// <see cref="SteadyTransactions"/> go on.
 /// </summary>
 internal sealed class SickRun
 {
@@ -29,6 +30,7 @@ internal sealed class SickRun
     private readonly Machines _machines;
     private readonly HastyWriter _writer;
     private readonly SteadyTransactions _transactions;
+    private readonly bool _replicatesBeforeAck;
 
     private SickRun(int seed, SickMistake mistake, TextWriter? log, FeatureDraw draw)
     {
@@ -39,6 +41,13 @@ internal sealed class SickRun
             BuffersInPauses = true,
             Decorate = mistake == SickMistake.IgnoresLease ? ConfidentLeader.Decorate : static (_, handler) => handler,
         };
+
+        bool optsOut = seed % 2 == 0 || mistake == SickMistake.IgnoresLease;
+        _replicatesBeforeAck = !optsOut && _settings.FlushesEveryRecord;
+        if (optsOut)
+        {
+            _settings.Properties[TopicPlan.ReplicateKey] = "false";
+        }
 
         // A short limit would take a sick follower out of the ISRs by Kafka's own rule.
         _settings.Properties.Remove("replica.lag.time.max.ms");
@@ -74,7 +83,7 @@ internal sealed class SickRun
         _transactions.Finish(Recovery);
         Require(() => _writer.HasStopped, "A request with acks=1 gets no response.");
         Receipt[] lost = _world.Failure is null ? FindLost() : [];
-        if (Array.FindAll(lost, receipt => !episode.Excuses(receipt)) is [var first, ..] unexcused)
+        if (Array.FindAll(lost, receipt => _replicatesBeforeAck || !episode.Excuses(receipt)) is [var first, ..] unexcused)
         {
             _world.Fail($"Records with acks=1 are lost without excuse: {unexcused.Length}, from {first}.");
         }

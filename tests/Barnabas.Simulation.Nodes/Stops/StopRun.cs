@@ -9,8 +9,8 @@ namespace Barnabas.Simulation.Nodes.Stops;
 
 /// <summary>
 /// The nodes are restarted one by one, under producers without idempotence. Each record must be stored exactly once. In some
-/// runs another node freezes during the stop, which excuses duplicates, and losses with acks=1. Otherwise, planned moves of the
-/// leaders follow, under the producer with acks=all.
+/// runs another node freezes during the stop, which excuses duplicates, and losses with acks=1 if the nodes do not flush.
+/// Otherwise, planned moves of the leaders follow, under the first producer that waits for the commit.
 /// </summary>
 internal sealed class StopRun
 {
@@ -77,7 +77,7 @@ internal sealed class StopRun
         StopWriters();
         if (!_hasSecondFailure)
         {
-            RetryingWriter writer = _writers[1];
+            RetryingWriter writer = _writers.First(WaitsForCommit);
             int first = writer.Sent;
             writer.Start();
             MoveLeaders(writer);
@@ -91,6 +91,8 @@ internal sealed class StopRun
         string kind = _hasSecondFailure ? $"{_settings.Home} with a frozen node" : $"{_settings.Home}";
         return new Outcome(seed, _world.Trace.Hash, $"{kind}: {work}", _settings.Features, _world.Failure);
     }
+
+    private bool WaitsForCommit(RetryingWriter writer) => writer.Acks == AcksAll || _settings.FlushesEveryRecord;
 
     private void StopWriters()
     {
@@ -169,7 +171,7 @@ internal sealed class StopRun
         ];
         int[] lost = [.. Enumerable.Range(0, writer.Sent).Except(stored)];
         int[] doubled = [.. stored.CountBy(static number => number).Where(static copies => copies.Value > 1).Select(static copies => copies.Key)];
-        if (lost.Length > 0 && (writer.Acks == AcksAll || !_hasSecondFailure))
+        if (lost.Length > 0 && (WaitsForCommit(writer) || !_hasSecondFailure))
         {
             _world.Fail($"A clean stop or a planned move has lost records with acks={writer.Acks}: {lost.Length}, from {lost[0]}.");
         }

@@ -7,6 +7,9 @@ namespace Barnabas.Tools.EndToEnd.Tests.SecureClusters;
 /// <summary>The repairs of docs/operate/bad-day.md with default settings, also after repairs that do not fit.</summary>
 public sealed class RepairTests
 {
+    /// <summary>Lets a leader take records with acks=1 while its followers take none.</summary>
+    private const string LeaderAlone = "--config barnabas.replicate.before.ack=false";
+
     private static readonly string[] PromptRetention =
         ["log.initial.task.delay.ms=0", "log.retention.check.interval.ms=1000", "log.segment.delete.delay.ms=0"];
 
@@ -16,7 +19,7 @@ public sealed class RepairTests
     {
         await using var site = new RepairSite { Settings = Storm.IsOn ? [] : PromptRetention };
         await site.CreateAsync(diskMegabytes: 64);
-        await RepairSite.RunAsync("topics", $"{site.Admin} --create --topic clicks --partitions 3");
+        await RepairSite.RunAsync("topics", $"{site.Admin} --create --topic clicks --partitions 3 {LeaderAlone}");
         await OurTool.RunAsync(
             "producer-perf-test",
             $"{site.Admin} --topic clicks --num-records 900 --record-size 100000 --throughput -1 "
@@ -44,7 +47,7 @@ public sealed class RepairTests
         Storm.Require();
         await using var site = new RepairSite();
         await site.CreateAsync(diskMegabytes: 64);
-        await RepairSite.RunAsync("topics", $"{site.Admin} --create --topic clicks --replica-assignment 1:2:3");
+        await RepairSite.RunAsync("topics", $"{site.Admin} --create --topic clicks --replica-assignment 1:2:3 {LeaderAlone}");
         await WriteClicksAsync(400, "acks=all");
         Signal.SendStop(site[2].Id);
         Signal.SendStop(site[3].Id);

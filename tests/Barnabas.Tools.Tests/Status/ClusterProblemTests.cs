@@ -134,7 +134,7 @@ public sealed class ClusterProblemTests
     {
         await using var cluster = await StartAsync(3, ("replica.lag.time.max.ms", "5000"), ("broker.session.timeout.ms", "600000"));
         var person = new OnCall(cluster.Node(3).Address);
-        await person.RunAsync("topics --create --topic orders --replica-assignment 1:2:3");
+        await person.RunAsync("topics --create --topic orders --replica-assignment 1:2:3 --config barnabas.replicate.before.ack=false");
         await cluster.LeaderAsync(new TopicPartition("orders", 0));
         cluster.Node(3).CutOff();
         await person.RunAsync("console-producer --topic orders --request-required-acks 1", "a\n");

@@ -117,7 +117,7 @@ internal sealed partial class CleanHandover(PartitionTable partitions, WriteHold
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "The followers have not copied all records of {Partition} in time, so the handover may lose records with acks=1, "
+        Message = "The followers have not copied all records of {Partition} in time, so the handover may lose uncommitted records, "
             + "and double records without idempotence")]
     private partial void LogUncommitted(TopicPartition partition);
 

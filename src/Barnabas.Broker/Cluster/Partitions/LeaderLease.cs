@@ -61,7 +61,7 @@ internal sealed class LeaderLease(long sessionMs)
     {
         lock (_gate)
         {
-            // This may be the last broker alive. It then serves acks=1, as Apache Kafka does.
+            // This may be the last broker alive. It then serves acks=1 for topics that have opted out of the commit.
             _lapsedMs += nowMs >= _endMs ? waitMs : 0;
             if (_lapsedMs >= sessionMs)
             {

@@ -189,7 +189,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
             }
         }
 
-        // With acks=1 nobody waits for the commit, but until then the records have one copy and no readers.
+        // No producer may be waiting for the commit, but until then the records have one copy and no readers.
         Remind(unheard);
         CarryOut(effects);
     }

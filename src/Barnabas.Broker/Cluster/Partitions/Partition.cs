@@ -67,10 +67,10 @@ internal sealed class Partition
     /// <summary>Every record below this offset is on all in-sync replicas. Consumers can read up to it.</summary>
     public long HighWatermark => _leadership.HighWatermark;
 
-    /// <summary>Whether a produce request with acks=all may be accepted (<c>min.insync.replicas</c>).</summary>
+    /// <summary>Whether a write that waits for its commit may be accepted (<c>min.insync.replicas</c>).</summary>
     public bool HasEnoughInSyncReplicas => _leadership.HasEnoughInSync;
 
-    /// <summary>Whether the leader would refuse acks=all if one more replica left the ISR.</summary>
+    /// <summary>Whether the leader would refuse such writes if one more replica left the ISR.</summary>
     internal bool IsAtMinIsr => _leadership.IsAtMinInSync;
 
     internal PartitionRole Role => _leadership.Role;
@@ -114,6 +114,9 @@ internal sealed class Partition
 
     /// <summary>Null unless produced records must name a registered schema. Set by the metadata publisher only.</summary>
     internal SchemaRules? SchemaRules { get; set; }
+
+    /// <summary>Whether a write with acks=1 is treated like one with acks=all. Set by the metadata publisher only.</summary>
+    internal bool ReplicatesBeforeAck { get; set; }
 
     /// <summary>For <c>barnabas revert</c>, so only a compacted topic with a remote store has them, once it has been written to.</summary>
     internal AppendTimes? AppendTimes => _appendTimes;

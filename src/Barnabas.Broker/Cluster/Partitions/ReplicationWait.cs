@@ -3,7 +3,7 @@ using Barnabas.Protocol.Errors;
 namespace Barnabas.Broker.Partitions;
 
 /// <summary>
-/// A producer with acks=all that waits until the high watermark reaches <c>offset</c>, so that its records are on all in-sync replicas. It continues on the
+/// A producer that waits until the high watermark reaches <c>offset</c>, so that its records are on all in-sync replicas. It continues on the
 /// thread that noticed this, which is the one that serves the slowest follower. Thread-safe.
 /// </summary>
 internal sealed class ReplicationWait : IDisposable

@@ -2,7 +2,7 @@ namespace Barnabas.Broker.Partitions;
 
 /// <summary>
 /// Tracks what waits for the high watermark of a partition: the sizes of the appended batches, for long polls that wait for a number of bytes, and producers
-/// with acks=all. Owned by the partition, which calls it under its lock.
+/// that await their acknowledgement. Owned by the partition, which calls it under its lock.
 /// </summary>
 internal sealed class UncommittedRecords
 {

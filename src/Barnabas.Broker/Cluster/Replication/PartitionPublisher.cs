@@ -377,7 +377,11 @@ internal sealed partial class PartitionPublisher(
             opened.NoteLost(true);
         }
 
-        var partition = new Partition(id, replica.TopicId, opened, opened.HighWatermark, context) { SchemaRules = topic.SchemaRules };
+        var partition = new Partition(id, replica.TopicId, opened, opened.HighWatermark, context)
+        {
+            SchemaRules = topic.SchemaRules,
+            ReplicatesBeforeAck = topic.ReplicatesBeforeAck,
+        };
         partition.Configure(topic.Log, topic.MinInSyncReplicas);
         if (_unchecked.Remove((replica.TopicId, replica.Partition)))
         {
@@ -458,6 +462,7 @@ internal sealed partial class PartitionPublisher(
             foreach (var partition in topic.Hosted)
             {
                 partition.SchemaRules = settings.SchemaRules;
+                partition.ReplicatesBeforeAck = settings.ReplicatesBeforeAck;
                 partition.Configure(settings.Log, settings.MinInSyncReplicas);
             }
         }

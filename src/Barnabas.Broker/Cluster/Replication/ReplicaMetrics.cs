@@ -26,7 +26,10 @@ internal sealed class ReplicaMetrics(int brokerId, PartitionTable partitions, Fu
         instruments.Gauge(Manager + "partitioncount", "Replicas that are online on this broker.", () => Hosted.Count());
         instruments.Gauge(Manager + "leadercount", "Partitions that this broker leads.", () => Led.Count());
         instruments.Gauge(Manager + "underreplicatedpartitions", "Led partitions with a replica out of sync.", () => Led.Count(IsUnderReplicated));
-        instruments.Gauge(Manager + "underminisrpartitioncount", "Led partitions that refuse acks=all.", () => Led.Count(static partition => !partition.HasEnoughInSyncReplicas));
+        instruments.Gauge(
+            Manager + "underminisrpartitioncount",
+            "Led partitions that refuse writes for lack of in-sync replicas.",
+            () => Led.Count(static partition => !partition.HasEnoughInSyncReplicas));
         instruments.Gauge(Manager + "reassigningpartitions", "Led partitions that are being reassigned.", () => Led.Count(IsReassigning));
         instruments.Gauge(Manager + "offlinereplicacount", "Replicas on this broker without a usable log.", () => partitions.Topics.Sum(static topic => topic.OfflineCount));
         instruments.Total(Manager + "isrshrinks", "Times that the ISR of a led partition shrank.", () => Interlocked.Read(ref _shrinks));
@@ -44,7 +47,7 @@ internal sealed class ReplicaMetrics(int brokerId, PartitionTable partitions, Fu
             () => Flags(instruments, static partition => partition.IsAtMinIsr));
         instruments.Gauges(
             "kafka.cluster.partition.underminisr",
-            "1 for a led partition that refuses acks=all, otherwise 0.",
+            "1 for a led partition that refuses writes for lack of in-sync replicas, otherwise 0.",
             () => Flags(instruments, static partition => !partition.HasEnoughInSyncReplicas));
         instruments.Gauges(
             "kafka.topic.partition.current_offset", "High watermark of a led partition.", () => EachLed(static partition => partition.HighWatermark));

@@ -61,7 +61,7 @@ internal sealed partial class SicknessReport(Func<MetadataImage> image, TimeProv
             {
                 Nodes = [broker.Id],
                 Partitions = [.. waiting, .. byMembership[false]],
-                Details = waiting is [] ? [] : [$"Writes with acks=all still wait for broker {broker.Id} in {Listed(waiting)}."],
+                Details = waiting is [] ? [] : [$"Writes still wait for broker {broker.Id} in {Listed(waiting)}."],
                 SinceMs = sinceMs,
             });
         }

@@ -49,6 +49,9 @@ internal sealed class TopicConfiguration
     /// <summary>Null unless produced records must name a registered schema.</summary>
     internal SchemaRules? SchemaRules { get; }
 
+    /// <summary>Whether a write with acks=1 is treated like one with acks=all.</summary>
+    internal bool ReplicatesBeforeAck => Get(TopicConfigs.ReplicateBeforeAck) ?? Get(TopicConfigs.FlushBeforeAck);
+
     /// <summary>Whether older records of the topic are kept in a remote store (KIP-405).</summary>
     internal bool IsTiered => Get(TopicConfigs.RemoteStorageEnable);
 

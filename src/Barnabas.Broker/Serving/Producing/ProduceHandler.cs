@@ -26,9 +26,6 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
 
     /// <summary>The client id that allows Kafka's own tools to write to internal topics.</summary>
     private const string AdminClientId = "__admin_client";
-    private const short AcksNone = 0;
-    private const short AcksLeader = 1;
-    private const short AcksAll = -1;
 
     private readonly PartitionTable _partitions;
     private readonly WriteHold _hold;
@@ -152,7 +149,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
     /// </summary>
     private List<Partition>? FindHeld(short version, ProduceRequest request)
     {
-        if (request.Acks == AcksNone)
+        if (request.Acks == RequiredAcks.None)
         {
             return null;
         }
@@ -187,7 +184,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
     }
 
     /// <summary>
-    /// Waits for the pending appends, and with acks=all until their records are on all in-sync replicas. Later requests of the connection proceed meanwhile.
+    /// Waits for the pending appends, and then for the followers that their acknowledgement needs. Later requests of the connection proceed meanwhile.
     /// It must not have the request, whose records would keep the frame alive when that is no longer counted.
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -198,7 +195,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
         if (appended.IsReplicated)
         {
             context.ReleaseBody();
-            await appended.CommitAsync(TimeSpan.FromMilliseconds(Math.Max(timeoutMs, 0))).ConfigureAwait(false);
+            await appended.CommitAsync(RequiredAcks.CommitTimeout(acks, timeoutMs)).ConfigureAwait(false);
         }
 
         return Answer(context, acks, appended.Response);
@@ -328,7 +325,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
                 "The node's memory budget had no room to keep the order of refused batches. The producer will send them again.");
         }
 
-        if (acks != AcksNone)
+        if (acks != RequiredAcks.None)
         {
             _hints.AddTo(response, context);
             return response;
@@ -363,7 +360,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
     {
         var (context, request, admission, _, produced) = pass;
         short version = context.ApiVersion;
-        if (request.Acks is not (AcksNone or AcksLeader or AcksAll))
+        if (request.Acks is not (RequiredAcks.None or RequiredAcks.Leader or RequiredAcks.All))
         {
             return Refused(data.Index, ErrorCode.InvalidRequiredAcks);
         }
@@ -390,7 +387,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
             return Refused(data.Index, TransactionalProduce.ToClient(version, unwanted));
         }
 
-        if (request.Acks == AcksAll && !partition.HasEnoughInSyncReplicas)
+        if (RequiredAcks.NeedCommit(request.Acks, partition) && !partition.HasEnoughInSyncReplicas)
         {
             return Refused(data.Index, ErrorCode.NotEnoughReplicas);
         }
@@ -416,16 +413,10 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
         }
 
         var appended = WriteAsync(pass, partition, batches, batch);
-        produced.Add(answer, partition, appended, AcknowledgementOf(request.Acks, partition), isRepeatable: batch is not null);
+        Acknowledgement when = RequiredAcks.AcknowledgementOf(request.Acks, partition);
+        produced.Add(answer, partition, appended, when, isRepeatable: batch is not null);
         return answer;
     }
-
-    private static Acknowledgement AcknowledgementOf(short acks, Partition partition) => acks switch
-    {
-        AcksAll when partition.IsReplicated => Acknowledgement.Committed,
-        AcksLeader when partition.IsReplicated => Acknowledgement.Appended,
-        _ => Acknowledgement.Immediate,
-    };
 
     private static bool IsCopy(ProduceRequest.PartitionProduceData data) => !data.Records.IsNull && CopyEnvelope.Is(data.Records.Memory.Span);
 
@@ -438,7 +429,7 @@ internal sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceRespons
             return Refused(index, ErrorCode.TopicAuthorizationFailed, $"Copying into {partition.Id.Topic} needs ALTER_CONFIGS on the topic.");
         }
 
-        if (pass.Request.Acks != AcksAll)
+        if (pass.Request.Acks != RequiredAcks.All)
         {
             return Refused(index, ErrorCode.InvalidRequiredAcks, "A copy request needs acks=all.");
         }

@@ -9,7 +9,7 @@ using Barnabas.Threading;
 namespace Barnabas.Broker.Producing;
 
 /// <summary>
-/// The response to one produce request while it is being built: appends may still be waiting for the disk and, with acks=all, for the followers. Owned by the
+/// The response to one produce request while it is being built: appends may still be waiting for the disk and for the followers. Owned by the
 /// request; each append fills in its own part.
 /// </summary>
 internal sealed class ProducedBatches
@@ -164,7 +164,7 @@ internal sealed class ProducedBatches
         }
 
         /// <summary>
-        /// A producer with acks=1 must not depend on a stalled follower. So the wait ends with the doubt, or when only a
+        /// A topic that has opted out must not depend on a stalled follower. So the wait ends with the doubt, or when only a
         /// follower that is leaving the ISR lacks the records. Without a controller, that follower cannot leave.
         /// </summary>
         private async ValueTask<ErrorCode> WaitWhileInDoubtAsync(AppendResult appended, TimeSpan limit)

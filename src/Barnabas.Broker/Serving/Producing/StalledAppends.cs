@@ -22,9 +22,6 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
 {
     private const long MaxBytesWithoutLimit = 64 << 20;
 
-    /// <summary>Kafka applies a request's timeout only to replication, so a client without <c>acks=all</c> may send a tiny one.</summary>
-    private const int MinFlushTimeoutMs = 5000;
-
     /// <summary>Each attempt decompresses the batch again, so the backoff grows with the time that it has waited.</summary>
     private const int MinBackoffMs = 50;
     private const int MaxBackoffMs = 2000;
@@ -180,7 +177,7 @@ internal sealed class StalledAppends(Threads threads, TimeProvider time, int que
 
         try
         {
-            return await flushed.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(timeoutMs, MinFlushTimeoutMs)), time).ConfigureAwait(false);
+            return await flushed.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(timeoutMs, RequiredAcks.MinTimeoutMs)), time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

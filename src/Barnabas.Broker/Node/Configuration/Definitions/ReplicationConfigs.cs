@@ -10,7 +10,12 @@ internal static class ReplicationConfigs
 
     public static readonly ConfigKey<int> MinInSyncReplicas =
         Theme.Int("min.insync.replicas", High, ClusterWide).Default(1).AtLeast(1).ActedOn()
-            .Doc("Smallest number of in-sync replicas for a write with acks=all; unless set, 2 with three replicas or more.");
+            .Doc("Smallest number of in-sync replicas for a write; unless set, 2 with three replicas or more.");
+
+    public static readonly ConfigKey<bool?> ReplicateBeforeAck =
+        Theme.Boolean("barnabas.replicate.before.ack", High, ClusterWide).Internal().ActedOn()
+            .Doc("Treat acks=1 like acks=all. With false, a new leader can lack acknowledged records. "
+                + "Unless set, it follows barnabas.flush.before.ack.");
 
     public static readonly ConfigKey<bool> UncleanLeaderElectionEnable =
         Theme.Boolean("unclean.leader.election.enable", High, ClusterWide).Default(false).ActedOn()

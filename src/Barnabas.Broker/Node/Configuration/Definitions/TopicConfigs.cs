@@ -178,11 +178,17 @@ internal static class TopicConfigs
     public static readonly ConfigKey<int> MinInSyncReplicas =
         Theme.Int("min.insync.replicas", Medium, ClusterWide).Default(1).AtLeast(1)
             .From(ReplicationConfigs.MinInSyncReplicas).ActedOn()
-            .Doc("Smallest number of in-sync replicas for a write with acks=all; unless set, 2 with three replicas or more.");
+            .Doc("Smallest number of in-sync replicas for a write; unless set, 2 with three replicas or more.");
 
     public static readonly ConfigKey<bool> Preallocate =
         Theme.Boolean("preallocate", Medium, ClusterWide).Default(false).From(LogsConfigs.LogPreallocate).ActedOn()
             .Doc("Allocate the full size of a new segment at once.");
+
+    public static readonly ConfigKey<bool?> ReplicateBeforeAck =
+        Theme.Boolean("barnabas.replicate.before.ack", Medium, ClusterWide)
+            .From(ReplicationConfigs.ReplicateBeforeAck).Internal().ActedOn()
+            .Doc("Treat acks=1 like acks=all. With false, a new leader can lack acknowledged records. "
+                + "Unless set, it follows barnabas.flush.before.ack.");
 
     public static readonly ConfigKey<long> RemoteCopyLagBytes =
         Theme.Long("remote.copy.lag.bytes", Medium, ClusterWide).Default(-1).AtLeast(-1)
