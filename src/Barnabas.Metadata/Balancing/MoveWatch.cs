@@ -1,3 +1,5 @@
+using Barnabas.Metadata.Images;
+
 namespace Barnabas.Metadata.Balancing;
 
 /// <summary>Follows the moves in the journal to their end, whoever has started them. Pure, and owned by an executor.</summary>
@@ -13,8 +15,11 @@ internal sealed class MoveWatch
     private HashSet<int> _openBrokers = [];
 
     /// <summary>Cancelling drops the new replicas, and may elect uncleanly if no old one is in sync.</summary>
-    public static bool CanMoveBack(PartitionSnapshot partition, IEnumerable<int> oldReplicas) => partition.Leader >= 0
-        && partition.Isr.Intersect(oldReplicas).Count() >= Math.Min(partition.Isr.Length, partition.Topic.MinIsr);
+    public static bool CanMoveBack(PartitionSnapshot partition, IReadOnlyCollection<int> oldReplicas)
+    {
+        int minimum = EffectiveMinimum.Of(partition.Topic.MinIsr, oldReplicas.Count);
+        return partition.Leader >= 0 && partition.Isr.Intersect(oldReplicas).Count() >= Math.Min(partition.Isr.Length, minimum);
+    }
 
     public bool IsResting(PartitionName partition) => _lastEnds.ContainsKey(partition);
 

@@ -36,9 +36,7 @@ internal static class DefaultReplicas
     /// <summary>Two replicas need only one in sync, because every restart would otherwise stop the writes.</summary>
     public static int MinInSyncOf(int replicas) => replicas >= MaxFactor ? 2 : 1;
 
-    /// <summary>Replicas that are being added do not count, or the writes would stop until one of them has caught up.</summary>
-    public static int MinInSyncOf(PartitionRegistration partition) =>
-        MinInSyncOf(partition.Replicas.Length - partition.AddingReplicas.Length);
+    public static int MinInSyncOf(PartitionRegistration partition) => MinInSyncOf(EffectiveMinimum.FactorOf(partition));
 
     /// <summary>The lowest of the topic's partitions, which differ only after a reassignment of some.</summary>
     public static int MinInSyncOf(TopicImage topic) => topic.Partitions.Select(MinInSyncOf).DefaultIfEmpty(1).Min();

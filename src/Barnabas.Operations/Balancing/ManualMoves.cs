@@ -55,7 +55,7 @@ internal sealed class ManualMoves(BalanceWork work)
     {
         // Alter on the cluster allows reverting a topic that the user may not describe. Only the controller checks that.
         var name = new PartitionName(id.Topic, id.Partition);
-        return cluster.Partitions.TryGetValue(name, out var partition) && !MoveWatch.CanMoveBack(partition, move.Replicas.Except(move.Adding))
+        return cluster.Partitions.TryGetValue(name, out var partition) && !MoveWatch.CanMoveBack(partition, [.. move.Replicas.Except(move.Adding)])
             ? new Remark(name, BalanceText.NoWayBack)
             : null;
     }

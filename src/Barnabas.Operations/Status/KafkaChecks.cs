@@ -33,7 +33,11 @@ internal sealed class KafkaChecks(StatusCalls calls, List<string> gaps)
     }
 
     /// <summary>Asks each partition's leader for the setting, because the brokers' own files may differ.</summary>
-    public async Task<List<PartitionFact>> MarkMinIsrAsync(List<PartitionFact> partitions, IEnumerable<int> responding)
+    /// <param name="partitions">The partitions that may have a problem.</param>
+    /// <param name="responding">The brokers that can be asked.</param>
+    /// <param name="isOurs">Whether a broker runs Barnabas. Apache Kafka also counts the replicas that a reassignment is adding.</param>
+    public async Task<List<PartitionFact>> MarkMinIsrAsync(
+        List<PartitionFact> partitions, IEnumerable<int> responding, Func<int, bool> isOurs)
     {
         var shrunk = partitions.Where(static one => one.Isr.Count < one.Replicas.Count).ToLookup(static one => one.Leader, static one => one.Id.Topic);
         var found = await Task.WhenAll(responding.Where(shrunk.Contains).Select(id => MinIsrAsync(id, [.. shrunk[id].Distinct()])))
@@ -44,10 +48,18 @@ internal sealed class KafkaChecks(StatusCalls calls, List<string> gaps)
             gaps.Add($"{MinIsrKey} of {StatusWords.Listed(unknown)}: you lack the DescribeConfigs permission, or the request failed.");
         }
 
-        return partitions.ConvertAll(one => one with
+        return partitions.ConvertAll(one => one with { IsBelowMinIsr = IsBelowMinIsr(one) });
+
+        bool IsBelowMinIsr(PartitionFact partition)
         {
-            IsBelowMinIsr = one.Isr.Count < Math.Min(minimums.GetValueOrDefault((one.Leader, one.Id.Topic)) ?? 0, one.Replicas.Count),
-        });
+            if (minimums.GetValueOrDefault((partition.Leader, partition.Id.Topic)) is not { } configured)
+            {
+                return false;
+            }
+
+            int factor = EffectiveMinimum.FactorOf(partition.Replicas.Count, isOurs(partition.Leader) ? partition.Adding.Count : 0);
+            return partition.Isr.Count < EffectiveMinimum.Of(configured, factor);
+        }
     }
 
     private static Problem? ProblemOf(int broker, DescribeLogDirsResponse.DescribeLogDirsResult directory)

@@ -59,7 +59,7 @@ internal sealed class StatusRound(StatusCalls calls, bool withTraffic, long nowM
             suspects = await RecheckAsync(suspects, brokers, source, hasQuorum ? source : metadata.ControllerId).ConfigureAwait(false);
         }
 
-        var partitions = await plain.MarkMinIsrAsync(suspects, Responding).ConfigureAwait(false);
+        var partitions = await plain.MarkMinIsrAsync(suspects, Responding, id => ReportOf(id) is not null).ConfigureAwait(false);
         partitions = await new ThrottleSearch(calls, brokers).MarkAsync(partitions, source).ConfigureAwait(false);
         Problem[] reported = [.. reports.SelectMany(static report => report.Problems).Select(Problem.Of)];
         var facts = new ClusterFacts(brokers, partitions)

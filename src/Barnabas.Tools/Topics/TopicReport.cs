@@ -44,7 +44,7 @@ internal sealed class TopicReport(TopicsTool flags, Invocation run, IAdminClient
         foreach (Described topic in topics)
         {
             int count = topic.Partitions.Count(partition => partition.Info is { Leader: not null } info
-                && info.InSyncReplicas.Length == info.Replicas.Length && info.Replicas.Length < topic.MinInSync);
+                && info.InSyncReplicas.Length >= partition.ReplicationFactor && partition.ReplicationFactor < topic.MinInSync);
             if (count > 0)
             {
                 run.Out.Flush();

@@ -7,6 +7,7 @@ using Barnabas.Network.Connecting;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
+using ClientPartition = Barnabas.Client.TopicPartition;
 
 namespace Barnabas.Broker.Tests.Replication;
 
@@ -66,6 +67,30 @@ public sealed class MinInSyncTests : IAsyncLifetime
         await connection.SendWithoutResponseAsync(EmbeddedBroker.Encode(RequestOf(AcksNone, "orders"), 9));
 
         await Poll.UntilAsync("the record is written", Bound, () => orders.Log.LogEndOffset == 1);
+    }
+
+    [Theory]
+    [InlineData(new[] { 1 }, new[] { 3 }, 2)]
+    [InlineData(new[] { 1 }, new[] { 1, 3 }, 2)]
+    [InlineData(new[] { 1, 2 }, new[] { 1, 3 }, 3)]
+    public async Task Writes_go_on_during_a_move_and_after_its_cancellation(int[] replicas, int[] target, int minimum)
+    {
+        await CreateAsync("orders", replicas, minimum);
+
+        // Metadata is applied in order, so the leader of a later topic knows of the move.
+        await MoveAsync([.. target]);
+        await CreateAsync("after-start", [1], minimum: 1);
+        Assert.Equal([ErrorCode.None], await ProduceAsync(AcksAll, "orders"));
+
+        await MoveAsync(null);
+        await CreateAsync("after-cancellation", [1], minimum: 1);
+        Assert.Equal([ErrorCode.None], await ProduceAsync(AcksAll, "orders"));
+
+        async Task MoveAsync(ImmutableArray<int>? to)
+        {
+            Dictionary<ClientPartition, ImmutableArray<int>?> move = new() { [new ClientPartition("orders", 0)] = to };
+            (await _kafka.Admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
+        }
     }
 
     private static ProduceRequest RequestOf(short acks, params string[] topics) => new()

@@ -55,6 +55,7 @@ public sealed class PartitionChangeTests
             DefaultDirectory = DirectoryOf,
             ElrEnabled = words[9] == "elr",
             MetadataVersion = words[9] == "old" ? MetadataVersion.FromName("3.5-IV2")! : MetadataVersion.Latest,
+            ConfiguredMinInSync = int.Parse(words[10]),
             MinInSyncReplicas = int.Parse(words[10]),
             Election = Enum.Parse<Election>(words[11], ignoreCase: true),
         };

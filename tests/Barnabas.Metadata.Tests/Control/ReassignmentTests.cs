@@ -135,6 +135,44 @@ public sealed class ReassignmentTests
     }
 
     [Fact]
+    public void New_replica_of_a_leader_that_commits_alone_is_not_eligible_after_it_has_left()
+    {
+        Move([1]);
+        _controller.RequireInSync(ConfigResource.Topic("t"), 2);
+        Move([1, 2, 3]);
+        _controller.ReportIsr(_topic, 1, 2);
+
+        _controller.ReportIsr(_topic, 1);
+
+        Assert.Empty(Partition.EligibleLeaderReplicas);
+    }
+
+    [Fact]
+    public void Move_to_fewer_replicas_keeps_the_minimum_until_it_ends()
+    {
+        _controller.RequireInSync(ConfigResource.Topic("t"), 2);
+        Move([3]);
+
+        _controller.ReportIsr(_topic, 1);
+
+        Assert.Equal([2], Partition.EligibleLeaderReplicas);
+    }
+
+    [Fact]
+    public void Move_to_more_replicas_ends_only_when_the_higher_minimum_is_met()
+    {
+        _controller.RequireInSync(ConfigResource.Topic("t"), 3);
+        _controller.ReportIsr(_topic, 1);
+        Move([1, 2, 3]);
+
+        _controller.ReportIsr(_topic, 1, 3);
+        Assert.Equal([3], Partition.AddingReplicas);
+
+        _controller.ReportIsr(_topic, 1, 3, 2);
+        Assert.Empty(Partition.AddingReplicas);
+    }
+
+    [Fact]
     public void Replica_that_stays_and_is_out_of_sync_does_not_hold_up_a_move()
     {
         _controller.Fence(2);

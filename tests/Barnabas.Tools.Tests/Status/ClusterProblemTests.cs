@@ -130,6 +130,23 @@ public sealed class ClusterProblemTests
     }
 
     [Fact]
+    public async Task A_moving_partition_with_one_replica_is_not_below_the_minimum()
+    {
+        await using var cluster = await StartAsync(3, ("min.insync.replicas", "2"));
+        var person = new OnCall(cluster.Node(1).Address);
+        await person.RunAsync("topics --create --topic orders --replica-assignment 1");
+        await person.RunAsync("topics set orders follower.replication.throttled.replicas=* segment.bytes=1048576");
+        await person.RunAsync("configs --alter --broker 2 --add-config follower.replication.throttled.rate=1");
+        await person.RunAsync("console-producer --topic orders", string.Concat(Enumerable.Repeat($"{new string('x', 400_000)}\n", 10)));
+        Dictionary<TopicPartition, ImmutableArray<int>?> move = new() { [new TopicPartition("orders", 0)] = [2] };
+        (await cluster.Admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
+        await Wait.UntilAsync(() => Task.FromResult(cluster.Nodes.All(
+            static node => node.Broker.Image.Topics.Partition("orders", 0) is { AddingReplicas: [2] })));
+
+        await person.SeesNoProblemAsync();
+    }
+
+    [Fact]
     public async Task A_node_that_is_cut_off_falls_behind_as_a_voter_and_as_a_follower()
     {
         await using var cluster = await StartAsync(3, ("replica.lag.time.max.ms", "5000"), ("broker.session.timeout.ms", "600000"));

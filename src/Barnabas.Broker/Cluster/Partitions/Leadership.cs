@@ -27,8 +27,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     private volatile bool _hasEnoughInSync;
     private volatile bool _isAtMinInSync;
     private volatile bool _hasFollowers;
-    private int _replicas;
-    private int _defaultMinInSync = 1;
+    private int _factor;
     private int? _minInSync = 1;
     private long _highWatermark;
 
@@ -90,7 +89,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     }
 
     /// <summary>Leads the partition, or applies a change of its replicas. Returns whether the leader epoch is new.</summary>
-    public bool Lead(PartitionRegistration registration, int replicas)
+    public bool Lead(PartitionRegistration registration)
     {
         bool isNew = _role is not { IsLeader: true } role || role.LeaderEpoch != registration.LeaderEpoch;
         if (isNew)
@@ -104,8 +103,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
 
         Change(before =>
         {
-            _replicas = replicas;
-            _defaultMinInSync = DefaultReplicas.MinInSyncOf(registration);
+            _factor = EffectiveMinimum.FactorOf(registration);
             _leadsSince = before is null ? registration.LeaderEpoch : _leadsSince;
             if (isNew)
             {
@@ -437,7 +435,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
 
         RequestCheckIfUnsettled(leading);
-        leading.MinInSync = Math.Min(_minInSync ?? _defaultMinInSync, _replicas);
+        leading.MinInSync = EffectiveMinimum.Of(_minInSync, _factor);
         effects.ServesWithoutInherited = _hasEnoughInSync && !leading.HasEnoughInSync && MayHideRecords;
         _hasEnoughInSync = leading.HasEnoughInSync;
         _hasFollowers = leading.IsReplicated;

@@ -126,7 +126,7 @@ internal sealed class Partition
     {
         Volatile.Write(ref _replicas, partition.Replicas.Length);
         AsFollower.OnLeading(partition);
-        if (_leadership.Lead(partition, partition.Replicas.Length))
+        if (_leadership.Lead(partition))
         {
             EndPolls();
         }

@@ -34,7 +34,7 @@ internal sealed class Candidates(MetadataImage image, TopicImage topic, int inde
     public bool IsLastLeaderReplaced => logOf(LastLeader)?.End == ReplicaLog.Gone.End
         && !image.Features.UsesZooKeeper
         && !IsOnline(LastLeader)
-        && _partition.Replicas.Count(replica => !HasLog(replica)) < Math.Min(MinInSync, _partition.Replicas.Length - _partition.AddingReplicas.Length);
+        && _partition.Replicas.Count(replica => !HasLog(replica)) < EffectiveMinimum.Of(MinInSync, EffectiveMinimum.FactorOf(_partition));
 
     /// <summary>A value in a node's file does not count, because the last leader's may have been lower.</summary>
     private int MinInSync => int.TryParse(

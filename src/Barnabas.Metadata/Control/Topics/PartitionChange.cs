@@ -32,7 +32,10 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
     public required bool ElrEnabled { get; init; }
 
-    /// <summary>The topic's effective min.insync.replicas. While the ISR is smaller than this, replicas that leave it stay eligible.</summary>
+    /// <summary>The topic's min.insync.replicas, which may exceed the number of replicas.</summary>
+    public required int ConfiguredMinInSync { get; init; }
+
+    /// <summary>The <see cref="EffectiveMinimum"/>. While the ISR is smaller than this, replicas that leave it stay eligible.</summary>
     public required int MinInSyncReplicas { get; init; }
 
     public Election Election { get; set; } = Election.Online;
@@ -215,7 +218,7 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
     /// </summary>
     public bool KeepsEnoughCopies(ImmutableArray<int> staying)
     {
-        int needed = Math.Min(Math.Min(MinInSyncReplicas, staying.Length), partition.Isr.Length + _elr.Length);
+        int needed = Math.Min(EffectiveMinimum.Of(ConfiguredMinInSync, staying.Length), partition.Isr.Length + _elr.Length);
         return staying.Count(replica => Isr.Contains(replica) || (ElrEnabled && StaysEligible(replica))) >= needed;
     }
 
@@ -233,11 +236,18 @@ internal sealed class PartitionChange(Guid topicId, int partitionId, PartitionRe
 
     private void CompleteReassignment()
     {
-        if (Assignment.IsUnderWay && Assignment.IsComplete(Isr) && KeepsEnoughCopies(Assignment.Target))
+        if (Assignment.IsUnderWay && Assignment.IsComplete(Isr) && KeepsEnoughCopies(Assignment.Target) && !WouldStopWrites(Assignment.Target))
         {
             Isr = Isr.RemoveRange(Assignment.Removing);
             Assignment = new(Assignment.Target, [], []);
         }
+    }
+
+    /// <summary>Whether a higher replication factor would raise the minimum above the replicas that are in sync.</summary>
+    private bool WouldStopWrites(ImmutableArray<int> target)
+    {
+        int minimum = EffectiveMinimum.Of(ConfiguredMinInSync, target.Length);
+        return minimum > MinInSyncReplicas && target.Count(Isr.Contains) < minimum;
     }
 
     private void UpdateEligibleReplicas()

@@ -31,6 +31,7 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
         PartitionRegistration partition = topic.Partitions[partitionId];
         var settings = image.Configurations.OfTopic(topic.Name);
         string? minInSync = settings.TryGetValue(DefaultReplicas.MinInSyncKey, out string? own) ? own : shared.MinInSync;
+        int configured = int.TryParse(minInSync, out int set) ? set : UnstoredMinInSync(shared, partition);
         string? unclean = settings.TryGetValue(UncleanLeaderElection, out own) ? own : shared.Unclean;
         bool isUncleanEnabled = bool.TryParse(unclean, out bool isOn) ? isOn : options.UncleanLeaderElection;
         return new PartitionChange(topic.Id, partitionId, partition)
@@ -41,7 +42,8 @@ internal sealed class PartitionRules(ControllerOptions options, LogSurvey survey
             MetadataVersion = shared.MetadataVersion,
             UsesZooKeeper = image.Features.UsesZooKeeper,
             ElrEnabled = shared.IsElrEnabled,
-            MinInSyncReplicas = Math.Min(int.TryParse(minInSync, out int set) ? set : UnstoredMinInSync(shared, partition), partition.Replicas.Length),
+            ConfiguredMinInSync = configured,
+            MinInSyncReplicas = EffectiveMinimum.Of(configured, EffectiveMinimum.FactorOf(partition)),
             Election = isUncleanEnabled ? Election.Unclean : Election.Online,
             MinEpochFromDisk = shared.HasClockEpochs ? epochs.StartEpoch : 0,
             FindCandidates = () => survey.CanCompare(image, partition) ? survey.CandidatesOf(image, topic, partitionId) : null,
