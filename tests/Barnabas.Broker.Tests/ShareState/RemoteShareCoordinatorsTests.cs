@@ -4,6 +4,7 @@ using Barnabas.Broker.ShareState.Apis;
 using Barnabas.Broker.Tests.Background;
 using Barnabas.Coordination.ShareState;
 using Barnabas.Protocol.Errors;
+using Barnabas.Threading;
 
 namespace Barnabas.Broker.Tests.ShareState;
 
@@ -22,14 +23,39 @@ public sealed class RemoteShareCoordinatorsTests
         TestTasks.On(TimeProvider.System));
 
     [Fact]
-    public async Task Writes_that_arrive_during_a_request_share_the_next_one_unless_they_are_for_the_same_partition()
+    public async Task Writes_do_not_wait_for_each_other_until_the_limit_of_requests_and_then_share_the_next_one()
     {
-        Task<ShareStateResult>[] writes = [WriteAsync(0), WriteAsync(1), WriteAsync(2), WriteAsync(1)];
+        const int Limit = RemoteShareCoordinators.MaxRequestsInFlight;
+        Task<ShareStateResult>[] writes = [.. Enumerable.Range(0, Limit + 2).Select(partition => WriteAsync(partition))];
+        Assert.Equal(Limit, _sent.Reader.Count);
 
-        Assert.Equal("0", await RespondAsync());
-        Assert.Equal("1 2", await RespondAsync());
+        for (int partition = 0; partition < Limit; partition++)
+        {
+            Assert.Equal($"{partition}", await RespondAsync());
+        }
+
+        Assert.Equal($"{Limit} {Limit + 1}", await RespondAsync());
+        Assert.Equal(Enumerable.Range(0, Limit + 2), (await Task.WhenAll(writes)).Select(static one => (int)one.StartOffset));
+    }
+
+    [Fact]
+    public async Task Writes_that_are_due_together_share_one_request()
+    {
+        var writes = Together(() => [WriteAsync(0), WriteAsync(1), WriteAsync(2)]);
+
+        Assert.Equal("0 1 2", await RespondAsync());
+        Assert.Equal([0L, 1, 2], (await Task.WhenAll(writes)).Select(static result => result.StartOffset));
+    }
+
+    [Fact]
+    public async Task A_write_waits_for_the_response_to_an_earlier_one_of_its_partition()
+    {
+        var writes = Together(() => [WriteAsync(0), WriteAsync(1), WriteAsync(1)]);
+        Assert.Equal(1, _sent.Reader.Count);
+
+        Assert.Equal("0 1", await RespondAsync());
         Assert.Equal("1", await RespondAsync());
-        Assert.Equal([0L, 1, 2, 1], (await Task.WhenAll(writes)).Select(static result => result.StartOffset));
+        await Task.WhenAll(writes);
     }
 
     [Fact]
@@ -42,21 +68,47 @@ public sealed class RemoteShareCoordinatorsTests
     [Fact]
     public async Task A_request_has_a_limited_size()
     {
-        Task[] writes = [WriteAsync(0), WriteAsync(1, batches: RemoteShareCoordinators.MaxEntries), WriteAsync(2)];
-        Assert.Equal(("0", "1", "2"), (await RespondAsync(), await RespondAsync(), await RespondAsync()));
+        var writes = Together(() => [WriteAsync(0), WriteAsync(1, batches: RemoteShareCoordinators.MaxEntries), WriteAsync(2)]);
+        Assert.Equal(("0 1", "2"), (await RespondAsync(), await RespondAsync()));
         await Task.WhenAll(writes);
     }
 
     [Fact]
     public async Task A_lost_request_fails_the_waiting_writes_too_and_the_next_write_starts_anew()
     {
-        Task<ShareStateResult>[] writes = [WriteAsync(0), WriteAsync(1)];
+        Task<ShareStateResult>[] writes = [WriteAsync(0), WriteAsync(0)];
         (await NextAsync()).Response.SetException(new IOException("Connection reset."));
         Assert.All(await Task.WhenAll(writes), static result => Assert.Equal(ErrorCode.NetworkException, result.Error));
 
         var next = WriteAsync(0);
         (await NextAsync()).Response.SetResult([]);
         Assert.Equal(ErrorCode.UnknownServerError, (await next).Error);
+    }
+
+    [Fact]
+    public async Task A_lost_request_leaves_the_other_requests_their_responses()
+    {
+        Task<ShareStateResult> lost = WriteAsync(0);
+        Task<ShareStateResult> other = WriteAsync(1);
+        (await NextAsync()).Response.SetException(new IOException("Connection reset."));
+
+        Assert.Equal(ErrorCode.NetworkException, (await lost).Error);
+        Assert.Equal("1", await RespondAsync());
+        Assert.Equal(ErrorCode.None, (await other).Error);
+    }
+
+    /// <summary>Writes as the handler of one request does.</summary>
+    private static Task<ShareStateResult>[] Together(Func<Task<ShareStateResult>[]> write)
+    {
+        var wakeUps = new WakeUps();
+        Task<ShareStateResult>[] writes;
+        using (wakeUps.Gather())
+        {
+            writes = write();
+        }
+
+        wakeUps.Release();
+        return writes;
     }
 
     private Task<ShareStateResult> WriteAsync(int partition, string group = "workers", int brokerId = 2, int batches = 0) => _remote.RunAsync(
