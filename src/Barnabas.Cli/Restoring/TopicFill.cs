@@ -89,7 +89,9 @@ internal sealed class TopicFill(RestoreSite site, RestoreMark mark, TopicChain c
     public async Task<long> RunAsync(Guid id, TopicGroups groups, Func<RestoredContent, IEnumerable<ConfigAlteration>> limitsOf)
     {
         var writer = new CopyWriter(site.Admin.Cluster);
-        using var appender = new TopicAppender(site.Run, writer, site.Name, id, mark.Setting, chain.Ranges.Partitions.Count);
+        var appender = new TopicAppender(
+            writer, site.Name, id, mark.Setting, chain.Ranges.Partitions.Count, site.Run.Context.Time, site.Run.Cancellation);
+        await using var disposing = appender.ConfigureAwait(false);
         try
         {
             site.Run.Context.Error.WriteLine($"Copying the records into {site.Name}.");
