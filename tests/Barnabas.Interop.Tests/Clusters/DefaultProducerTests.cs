@@ -24,18 +24,18 @@ public sealed class DefaultProducerTests
         await NumberedRecords.CreateAsync(cluster.Brokers[0], Topic, "1:2:3,2:3:1,3:1:2");
         using var producer = StormProducer.WithDefaults(cluster.Bootstrap, Topic, Nodes.Length);
 
-        for (int round = 0; round < (Storm.IsOn ? 9 : 1); round++)
+        for (int index = 0; index < (Storm.IsOn ? Nodes.Length : 1); index++)
         {
             // This node is the preferred leader of the partition with the same index.
-            int index = round % Nodes.Length;
             BrokerProcess node = cluster.Brokers[index];
             ImmutableArray<int> others = Nodes.RemoveAt(index);
-            foreach (Func<Task> takeDown in new[] { node.KillAsync, node.StopAsync })
-            {
-                await ElectAsync(index);
-                await takeDown();
-                await node.StartAsync();
-            }
+            await ElectAsync(index);
+            await KillAheadOfFollowersAsync(cluster, index);
+            await node.StartAsync();
+
+            await ElectAsync(index);
+            await node.StopAsync();
+            await node.StartAsync();
 
             await ElectAsync(index);
             await MoveAsync(index, others);
@@ -77,6 +77,18 @@ public sealed class DefaultProducerTests
             var described = (await admin.DescribeTopicsAsync([Topic]))[Topic];
             return described.IsSuccess ? [.. described.Value.Partitions.OrderBy(static one => one.Partition)] : null;
         }
+    }
+
+    /// <summary>Healthy followers lag too little for a kill to show a premature acknowledgement, so they are frozen first.</summary>
+    private static async Task KillAheadOfFollowersAsync(Cluster cluster, int index)
+    {
+        BrokerProcess leader = cluster.Brokers[index];
+        BrokerProcess[] followers = [.. cluster.Brokers.Where(node => node != leader)];
+        await Task.WhenAll(followers.Select(static node => node.FreezeAsync()));
+        ToolResult probe = await Tool.KcatAsync(leader.Bootstrap, $"-P -t {Topic} -p {index} -X acks=all -X message.timeout.ms=1000", "probe\n");
+        await leader.KillAsync();
+        await Task.WhenAll(followers.Select(static node => node.WakeAsync()));
+        Assert.NotEqual(0, probe.ExitCode);
     }
 
     private static bool IsInSync(PartitionDescription partition) => partition.InSyncReplicas.Length == partition.Replicas.Length;
