@@ -135,15 +135,13 @@ public sealed class ClusterProblemTests
         await using var cluster = await StartAsync(3, ("min.insync.replicas", "2"));
         var person = new OnCall(cluster.Node(1).Address);
         await person.RunAsync("topics --create --topic orders --replica-assignment 1");
-        await person.RunAsync("topics set orders follower.replication.throttled.replicas=* segment.bytes=1048576");
-        await person.RunAsync("configs --alter --broker 2 --add-config follower.replication.throttled.rate=1");
-        await person.RunAsync("console-producer --topic orders", string.Concat(Enumerable.Repeat($"{new string('x', 400_000)}\n", 10)));
-        Dictionary<TopicPartition, ImmutableArray<int>?> move = new() { [new TopicPartition("orders", 0)] = [2] };
+        await cluster.Node(3).StopAsync();
+        Dictionary<TopicPartition, ImmutableArray<int>?> move = new() { [new TopicPartition("orders", 0)] = [3] };
         (await cluster.Admin.AlterPartitionReassignmentsAsync(move)).EnsureSuccess();
-        await Wait.UntilAsync(() => Task.FromResult(cluster.Nodes.All(
-            static node => node.Broker.Image.Topics.Partition("orders", 0) is { AddingReplicas: [2] })));
+        await Wait.UntilAsync(() => Task.FromResult(cluster.Nodes.Take(2).All(
+            static node => node.Broker.Image.Topics.Partition("orders", 0) is { AddingReplicas: [3] })));
 
-        await person.SeesNoProblemAsync();
+        await person.SeesAsync("broker-down");
     }
 
     [Fact]
