@@ -57,7 +57,7 @@ internal sealed class LibrdkafkaClient : ILoadClient
             SocketTimeoutMs = Load.RequestTimeoutMs,
         };
         IConsumer<Null, long> consumer = new ConsumerBuilder<Null, long>(settings)
-            .SetErrorHandler(NoteFatal).SetLogHandler(Ignore).SetOffsetsCommittedHandler((_, committed) => Note(group, committed)).Build();
+            .SetErrorHandler(NoteFatalOfMember).SetLogHandler(Ignore).SetOffsetsCommittedHandler((_, committed) => Note(group, committed)).Build();
         consumer.Subscribe(_topic);
         return new Member(consumer, group);
     }
@@ -73,6 +73,18 @@ internal sealed class LibrdkafkaClient : ILoadClient
         if (error.IsFatal || error.Code == ErrorCode.Local_AllBrokersDown)
         {
             _records.Failures.Add($"librdkafka: {error}");
+        }
+    }
+
+    /// <summary>
+    /// A new consumer begins to connect while it still adds its bootstrap servers. If the first of them is down, about one
+    /// consumer in 400 reports "1/1 brokers are down" before it has reached any broker.
+    /// </summary>
+    private void NoteFatalOfMember(IConsumer<Null, long> consumer, Error error)
+    {
+        if (error.IsFatal || consumer.Assignment.Count > 0)
+        {
+            NoteFatal(consumer, error);
         }
     }
 
