@@ -159,6 +159,9 @@ internal sealed class PartitionLog
         }
     }
 
+    /// <summary>Like <see cref="Truncations"/>, but never waits. It rises before any record is removed.</summary>
+    internal int TruncationsBegun => _state.Truncations;
+
     /// <summary>Tells whether the disk of the log hangs.</summary>
     internal DiskActivity Activity => _appends.Activity;
 

@@ -17,6 +17,7 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
     private readonly Dictionary<(int Follower, int Partition, int LeaderEpoch), long> _caughtUpAt = [];
     private readonly Dictionary<(int Follower, int Partition), long> _outsideIsrAt = [];
     private readonly Dictionary<(int Partition, int LeaderEpoch), long> _ledSince = [];
+    private readonly Dictionary<(int Follower, int Partition, int LeaderEpoch), (long End, long Since)> _stuck = [];
 
     private long Now => cluster.Events.Now;
 
@@ -25,6 +26,7 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
     {
         var session = request.SessionEpoch > 0 ? sessions.Find(request.SessionId) : null;
         var offsets = new SortedDictionary<int, long>();
+        var isAhead = new Dictionary<int, bool>();
         bool isAccepted = request.SessionEpoch <= 0 || session?.Epoch == request.SessionEpoch;
         if (isAccepted)
         {
@@ -33,9 +35,15 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
             foreach (var known in session?.Partitions ?? [])
             {
                 offsets[known.Key.Partition] = known.FetchOffset;
+                isAhead[known.Key.Partition] = known.Stored is not null;
             }
 
-            request.Topics.ForEach(topic => topic.Partitions.ForEach(asked => offsets[asked.Partition] = asked.FetchOffset));
+            foreach (var asked in request.Topics.SelectMany(static topic => topic.Partitions))
+            {
+                offsets[asked.Partition] = asked.FetchOffset;
+                isAhead[asked.Partition] = StoredEnd.In(asked.UnknownTaggedFields) is not null;
+            }
+
             request.ForgottenTopicsData.ForEach(topic => topic.Partitions.ForEach(index => offsets.Remove(index)));
         }
 
@@ -46,7 +54,8 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
         foreach (var (index, offset) in offsets)
         {
             _askedAt[(poll.ReplicaId, index)] = Now;
-            if (broker.Partitions.GetValueOrDefault(index) is { Role.IsLeader: true } partition && offset == partition.Log.LogEndOffset)
+            if (broker.Partitions.GetValueOrDefault(index) is { Role.IsLeader: true } partition && offset == partition.Log.LogEndOffset
+                && !isAhead[index])
             {
                 poll.AtEnd.Add((index, partition.LeaderEpoch));
             }
@@ -138,6 +147,32 @@ internal sealed class FetchWitness(SimulatedBroker broker, SimulatedCluster clus
                 if (silent > cluster.Settings.MaxLag && !_waiting.Exists(poll => poll.ReplicaId == follower))
                 {
                     throw new InvariantException($"broker {follower} stays in the ISR of {partition.Id}, although it lacks records and has been silent for {silent} ms");
+                }
+            }
+        }
+    }
+
+    /// <summary>Call it after the broker's own check. A follower that stores nothing must leave the ISR, even if it goes on fetching.</summary>
+    public void CheckStuckFollowers()
+    {
+        var earlier = new Dictionary<(int, int, int), (long End, long Since)>(_stuck);
+        _stuck.Clear();
+        foreach (var (index, partition) in broker.Partitions)
+        {
+            if (StateOf(partition) is not { Pending: null } leader || !broker.Image.Cluster.IsActive(broker.Id))
+            {
+                continue;
+            }
+
+            foreach (Follower follower in leader.Isr.Select(leader.Find).OfType<Follower>().Where(member => member.End < leader.End))
+            {
+                var key = (follower.BrokerId, index, partition.LeaderEpoch);
+                long since = earlier.TryGetValue(key, out var seen) && seen.End == follower.End ? seen.Since : Now;
+                _stuck[key] = (follower.End, since);
+                if (Now - since > cluster.Settings.MaxLag)
+                {
+                    throw new InvariantException(
+                        $"broker {follower.BrokerId} stays in the ISR of {partition.Id}, although it has stored nothing for {Now - since} ms");
                 }
             }
         }

@@ -1,3 +1,4 @@
+using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Replication;
 using Barnabas.Protocol.Errors;
@@ -6,8 +7,8 @@ using Barnabas.Storage.Records;
 
 namespace Barnabas.Simulation.Replication;
 
-/// <summary>Copies partitions from one leader, as the real <see cref="FetchPlan"/> and <see cref="FollowerLog"/> want it.</summary>
-internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedCluster cluster, FetchPlanOptions options)
+/// <summary>Copies partitions from one leader, as the real <see cref="FetchPlan"/>, <see cref="FollowerLog"/> and <see cref="FetcherFlushes"/> want it.</summary>
+internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedCluster cluster, NodeTasks tasks, FetchPlanOptions options)
 {
     private const int RetryPause = 50;
 
@@ -19,6 +20,8 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
     private int Timeout => 4 * options.MaxWaitMs;
 
     private SimulatedBroker Leader => cluster.Brokers[leaderId - 1];
+
+    private FetcherFlushes Flushes => field ??= new FetcherFlushes(_plan, new Lock(), options.Runs, ConfirmAsync, tasks, CancellationToken.None);
 
     public void Follow(Partition partition, int leaderEpoch)
     {
@@ -45,7 +48,7 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
             return;
         }
 
-        if (_plan.Next(cluster.Events.Now, isFlushing: followed => FollowerLog.FlushIfDue(_partitions[followed], followed)) is { } request)
+        if (_plan.Next(cluster.Events.Now, isFlushing: followed => FollowerFlush.HoldsBack(_partitions[followed], followed)) is { } request)
         {
             _isAsking = true;
             var leader = Leader;
@@ -90,7 +93,31 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
         }
         else
         {
-            Take(new Queue<(Guid, FetchResponse.PartitionData)>(response.Responses.SelectMany(static topic => topic.Partitions, static (topic, data) => (topic.TopicId, data))));
+            var answers = response.Responses.SelectMany(static topic => topic.Partitions, static (topic, data) => (topic.TopicId, data));
+
+            // In the other runs, the plan starts the flushes.
+            Take(new Queue<(Guid, FetchResponse.PartitionData)>(answers), cluster.SlowFlushes is null ? null : Flushes.Begin());
+        }
+    }
+
+    private Task ConfirmAsync(FetchRequest request)
+    {
+        broker.Trace("confirms to", leaderId);
+        var leader = Leader;
+        cluster.Network.Tell(broker, leader, () => leader.Requests.Confirm(request), cluster.SlowFlushes!.NextDelayMs());
+        return Task.CompletedTask;
+    }
+
+    private async Task GoOnAfterAsync(ResponseFlush flush)
+    {
+        try
+        {
+            await Flushes.EndAsync(flush).ConfigureAwait(false);
+            broker.Post(GoOn);
+        }
+        catch (Exception failure)
+        {
+            cluster.Fail(failure);
         }
     }
 
@@ -101,7 +128,7 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
     }
 
     /// <summary>Takes the answers of the partitions one after the other, because some of them need another question.</summary>
-    private void Take(Queue<(Guid TopicId, FetchResponse.PartitionData Data)> answers)
+    private void Take(Queue<(Guid TopicId, FetchResponse.PartitionData Data)> answers, ResponseFlush? flush)
     {
         while (answers.TryDequeue(out var answer))
         {
@@ -113,7 +140,7 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
             var partition = _partitions[followed];
             if (answer.Data.ErrorCode == ErrorCode.OffsetOutOfRange)
             {
-                Align(partition, followed, () => Take(answers));
+                Align(partition, followed, () => Take(answers, flush));
                 return;
             }
 
@@ -123,10 +150,19 @@ internal sealed class Fetcher(SimulatedBroker broker, int leaderId, SimulatedClu
                 continue;
             }
 
-            Proceed(partition, followed, Apply(partition, followed, answer.Data));
+            var error = Apply(partition, followed, answer.Data);
+            Proceed(partition, followed, error);
+            flush?.Add(partition, followed, hasNewRecords: error == ErrorCode.None && answer.Data.Records.Length > 0, startsNow: false);
         }
 
-        GoOn();
+        if (flush is null)
+        {
+            GoOn();
+        }
+        else
+        {
+            _ = GoOnAfterAsync(flush);
+        }
     }
 
     private ErrorCode Apply(Partition partition, FollowedPartition followed, FetchResponse.PartitionData data)

@@ -242,6 +242,11 @@ internal sealed class Ledger(int partition, SimulatedCluster cluster)
             CheckRevived(member, replica, agreed);
             throw Broken($"broker {member} is in the {set}, but lacks the committed record at offset {agreed}");
         }
+
+        if (cluster.Settings.FlushesEveryRecord && Math.Max(replica.Flushed, replica.Start) < End && !HasSecretlyLost(replica, member))
+        {
+            throw Broken($"broker {member} is in the {set}, but has not flushed the committed record at offset {replica.Flushed}");
+        }
     }
 
     private long EpochOf(int broker) => cluster.Controller.Image.Cluster.Broker(broker)?.Epoch ?? -1;

@@ -64,4 +64,7 @@ internal enum Mistake
 
     /// <summary>With flush.messages=1, a leader commits what its followers have flushed, although its own flush is still running.</summary>
     CommitBeforeFlush,
+
+    /// <summary>A leader lets its followers fetch ahead of their flushes, and takes those fetches for confirmations.</summary>
+    CountFetchedAsStored,
 }

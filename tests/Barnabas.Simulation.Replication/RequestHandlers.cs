@@ -35,7 +35,7 @@ internal sealed class RequestHandlers
         var sessions = new FetchSessionCache(random.Next(4) == 0 ? 3 : 1000, MemoryBudget.Unlimited(), storage.Time, random);
         var throttle = new ReplicationThrottle(new(samples: 11, sampleMs: 1000), storage.Time);
         var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
-        _fetch = new(new(table), sessions, converter, new(broker.ActiveEpochOf), throttle, new(() => broker.Image), int.MaxValue, storage.Time);
+        _fetch = new(table, sessions, converter, new(broker.ActiveEpochOf), throttle, new(() => broker.Image), int.MaxValue, storage.Time);
         _produce = new(
             table,
             new WriteHold(new OneThread(broker.Post)),
@@ -62,6 +62,7 @@ internal sealed class RequestHandlers
             return;
         }
 
+        _cluster.SlowFlushes?.Filter(request, _broker.Id);
         var poll = Witness.OnRequest(request);
         _ = AnswerAsync<FetchResponse>(_fetch, request, response =>
         {
@@ -74,6 +75,9 @@ internal sealed class RequestHandlers
             reply(response);
         });
     }
+
+    public void Confirm(FetchRequest request) =>
+        _ = AnswerAsync<FetchResponse>(_fetch, request, static _ => throw new InvariantException("a confirmation has got a response"));
 
     public void Serve(ListOffsetsRequest request, Action<ListOffsetsResponse> reply) => _ = AnswerAsync(_offsets, request, reply);
 

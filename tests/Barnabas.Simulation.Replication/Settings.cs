@@ -20,7 +20,7 @@ internal sealed record Settings
         Doubling = random.Next(2) == 0 ? 0 : random.NextDouble() * 0.3;
         MeanTimeBetweenFaults = 300 + random.Next(3000);
         SegmentBytes = 300 + random.Next(5000);
-        FlushesEveryRecord = random.Next(4) == 0;
+        FlushesEveryRecord = random.Next(4) == 0 || Has(Situations.SlowFlushes);
         FetchBytes = random.Next(2) == 0 ? 200 : 2000;
         SessionTimeout = 1500 + random.Next(3000);
         MaxLag = 500 + random.Next(4000);

@@ -240,7 +240,11 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
     /// <summary>Some flushes outlast a follower's copy and flush. Beside sick brokers, such a delay would be one more symptom.</summary>
     private void Flush(Action work)
     {
-        if (_cluster.Settings.FlushesEveryRecord && !_cluster.Settings.Has(Situations.SickBrokers) && random.Next(4) == 0)
+        if (_cluster.SlowFlushes is { } slow)
+        {
+            In(slow.NextFlushMs(), work);
+        }
+        else if (_cluster.Settings.FlushesEveryRecord && !_cluster.Settings.Has(Situations.SickBrokers) && random.Next(4) == 0)
         {
             In(random.Next(8 * _cluster.Settings.MeanDelay), work);
         }
@@ -356,7 +360,7 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
     {
         if (!_fetchers.TryGetValue(leader, out var fetcher))
         {
-            _fetchers[leader] = fetcher = new(this, leader, _cluster, new()
+            _fetchers[leader] = fetcher = new(this, leader, _cluster, _context.Tasks, new()
             {
                 BrokerId = Id,
                 BrokerEpoch = () => RegisteredEpoch,
@@ -410,6 +414,7 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
     {
         _context.Checks!.Run((_, failure) => _cluster.Fail(failure));
         Requests.Witness.CheckSilentFollowers();
+        Requests.Witness.CheckStuckFollowers();
         In(Math.Min(_cluster.Settings.MaxLag / 2, 1000), CheckFollowers);
     }
 }

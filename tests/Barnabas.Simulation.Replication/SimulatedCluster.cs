@@ -36,6 +36,7 @@ internal sealed class SimulatedCluster
 
         // Such a run takes twice as long.
         drawn |= seed % 3 == 2 ? Situations.SickBrokers : Situations.None;
+        drawn |= seed % 3 == 0 || seed % 12 == 8 ? Situations.SlowFlushes : Situations.None;
         Settings = new Settings(_random, hasMoves, situations ?? drawn);
         Mistake = mistake;
         Trace = new Trace(Events, log);
@@ -46,6 +47,7 @@ internal sealed class SimulatedCluster
         Ledgers = [.. Enumerable.Range(0, Settings.Partitions).Select(index => new Ledger(index, this))];
         Controller = new SimulatedController(this, new Random(_random.Next()));
         _faults = new Faults(this, new Random(_random.Next()));
+        SlowFlushes = Settings.Has(Situations.SlowFlushes) ? new SlowFlushes(this, NextSituationRandom()) : null;
     }
 
     public EventQueue Events { get; } = new();
@@ -59,6 +61,9 @@ internal sealed class SimulatedCluster
     public SimulatedNetwork Network { get; }
 
     public SimulatedController Controller { get; }
+
+    /// <summary>Null without that situation.</summary>
+    public SlowFlushes? SlowFlushes { get; }
 
     /// <summary>The newest process of each broker id, in the order of the ids.</summary>
     public IReadOnlyList<SimulatedBroker> Brokers => _brokers;
@@ -270,6 +275,8 @@ internal sealed class SimulatedCluster
         {
             new FullDisks(this, NextSituationRandom()).Begin();
         }
+
+        SlowFlushes?.Begin();
     }
 
     private Random NextSituationRandom() => new(_situationRandom.Next());

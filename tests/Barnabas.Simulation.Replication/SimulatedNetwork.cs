@@ -44,7 +44,7 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
                 answered(response);
             }
         });
-        int copies = !IsHealed && !IsCalm && random.NextDouble() < settings.Doubling ? 2 : 1;
+        int copies = CopiesOfRequest();
         for (int copy = 0; copy < copies; copy++)
         {
             Deliver(from, to, () =>
@@ -67,6 +67,24 @@ internal sealed class SimulatedNetwork(EventQueue events, Settings settings, Tra
 
         events.In(timeout, () => Finish(null));
     }
+
+    /// <summary>Sends a request that has no response.</summary>
+    public void Tell(SimulatedProcess from, SimulatedProcess to, Action serve, long extraDelay)
+    {
+        int life = from.Life;
+        for (int copies = CopiesOfRequest(); copies > 0; copies--)
+        {
+            Deliver(from, to, () => events.In(extraDelay, () =>
+            {
+                if (!IsHealed || (from.IsRunning && life == from.Life))
+                {
+                    to.Do(serve);
+                }
+            }));
+        }
+    }
+
+    private int CopiesOfRequest() => !IsHealed && !IsCalm && random.NextDouble() < settings.Doubling ? 2 : 1;
 
     private void Deliver(SimulatedProcess from, SimulatedProcess to, Action arrival)
     {

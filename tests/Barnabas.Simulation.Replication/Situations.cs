@@ -1,6 +1,6 @@
 namespace Barnabas.Simulation.Replication;
 
-/// <summary>What a run may have on top of the usual <see cref="Faults"/>. Each seed draws about half of these, and every third has sick brokers, unless <c>--situations</c> names them.</summary>
+/// <summary>What a run may have on top of the usual <see cref="Faults"/>. Each seed draws about half of these, every third has sick brokers, and another third has slow flushes, unless <c>--situations</c> names them.</summary>
 [Flags]
 internal enum Situations
 {
@@ -33,5 +33,8 @@ internal enum Situations
     /// <summary>Brokers are slow or stalled, and the cluster bypasses them: see <see cref="Sicknesses"/>.</summary>
     SickBrokers = 256,
 
-    All = IdleLeaders | ReplacedProcesses | Transactions | Compaction | FullDisks | TornWrites | FetchMinimums | ExpiringTombstones | SickBrokers,
+    /// <summary>Every record is flushed, and flushes are slow or hang: see <see cref="Replication.SlowFlushes"/>.</summary>
+    SlowFlushes = 512,
+
+    All = SlowFlushes | IdleLeaders | ReplacedProcesses | Transactions | Compaction | FullDisks | TornWrites | FetchMinimums | ExpiringTombstones | SickBrokers,
 }

@@ -219,6 +219,28 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Sends a request that has no response, and that must not wait for one that the broker is holding. Drops the request if
+    /// the broker is not connected.
+    /// </summary>
+    /// <exception cref="BrokerLinkException">As for <see cref="AskAsync"/>.</exception>
+    public async Task TellIfConnectedAsync(ApiKey key, IRequest request)
+    {
+        if (_connector.UseIfConnected() is not { } session)
+        {
+            return;
+        }
+
+        try
+        {
+            await session.SendBesideHeldAsync(Encode(request, Choose(session, key))).ConfigureAwait(false);
+        }
+        catch (IOException e)
+        {
+            throw Lost(e);
+        }
+    }
+
     /// <inheritdoc cref="LinkConnector.CloseIfIdleFor"/>
     public void CloseIfIdleFor(long ms) => _connector.CloseIfIdleFor(ms);
 

@@ -80,7 +80,11 @@ internal sealed class BrokerSession
 
     /// <inheritdoc cref="KafkaConnection.SendWithoutResponseAsync"/>
     public Task SendWithoutResponseAsync(MessageWriter request, CancellationToken cancellation) =>
-        _renewal is null ? Connection.SendWithoutResponseAsync(request, cancellation) : TellWhenLoggedInAsync(request, cancellation);
+        _renewal is null ? Connection.SendWithoutResponseAsync(request, cancellation) : TellWhenLoggedInAsync(request, mayRenew: true, cancellation);
+
+    /// <summary>Like <see cref="SendWithoutResponseAsync"/>, but starts no login, whose responses would queue behind a held request.</summary>
+    public Task SendBesideHeldAsync(MessageWriter request) =>
+        _renewal is null ? Connection.SendWithoutResponseAsync(request) : TellWhenLoggedInAsync(request, mayRenew: false, CancellationToken.None);
 
     // These three are separate methods so that sessions that never expire allocate no closures.
     private void SendWhenLoggedIn(MessageWriter request, IResponseReceiver receiver) => _renewal!.Pass(() => Connection.Send(request, receiver));
@@ -88,16 +92,16 @@ internal sealed class BrokerSession
     private Task<ResponseFrame> AskWhenLoggedInAsync(MessageWriter request, TimeSpan timeout, CancellationToken cancellation)
     {
         _loginTimeout = timeout > _loginTimeout ? timeout : _loginTimeout;
-        return WhenLoggedInAsync(() => Connection.SendAsync(request, timeout, cancellation), cancellation).Unwrap();
+        return WhenLoggedInAsync(() => Connection.SendAsync(request, timeout, cancellation), mayRenew: true, cancellation).Unwrap();
     }
 
-    private Task TellWhenLoggedInAsync(MessageWriter request, CancellationToken cancellation) =>
-        WhenLoggedInAsync(() => Connection.SendWithoutResponseAsync(request, cancellation), cancellation).Unwrap();
+    private Task TellWhenLoggedInAsync(MessageWriter request, bool mayRenew, CancellationToken cancellation) =>
+        WhenLoggedInAsync(() => Connection.SendWithoutResponseAsync(request, cancellation), mayRenew, cancellation).Unwrap();
 
-    private Task<T> WhenLoggedInAsync<T>(Func<T> send, CancellationToken cancellation)
+    private Task<T> WhenLoggedInAsync<T>(Func<T> send, bool mayRenew, CancellationToken cancellation)
     {
         Completion<T> sent = new(_options.Connection.Threads);
-        _renewal!.Pass(() => sent.Complete(send()));
+        _renewal!.Pass(() => sent.Complete(send()), mayRenew);
         return sent.Task.WaitAsync(cancellation);
     }
 

@@ -21,11 +21,13 @@ internal sealed class SessionRenewal(long lifetimeMs, Func<Task<long>> logIn, Ti
     private bool _isRenewing;
 
     /// <summary>Runs <paramref name="send"/> now, or after the login that is due.</summary>
-    public void Pass(Action send)
+    /// <param name="send">Sends a request.</param>
+    /// <param name="mayRenew">False to leave a login that has not begun to the next request.</param>
+    public void Pass(Action send, bool mayRenew = true)
     {
         lock (_waiting)
         {
-            if (_isRenewing || time.MonotonicMs >= _dueMs)
+            if (_isRenewing || (mayRenew && time.MonotonicMs >= _dueMs))
             {
                 _waiting.Enqueue(send);
                 RenewIfClear();

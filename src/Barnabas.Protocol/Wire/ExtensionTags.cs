@@ -29,6 +29,8 @@ internal static class ExtensionTags
     public const int Sickness = 0xBA5B;
     public const int RestorePoint = 0xBA5C;
     public const int FlushDelay = 0xBA5D;
+    public const int FetchAhead = 0xBA5E;
+    public const int FlushConfirmation = 0xBA5F;
     public const int TopicCondition = 0xBA60;
     public const int TopicInheritance = 0xBA61;
     public const int TopicOrigin = 0xBA67;

@@ -22,7 +22,7 @@ internal sealed class RoundOverlap(int min)
     private const int MaxBackoff = 64;
 
     /// <summary>With quicker syncs, small rounds cost more time than waiting for the running one.</summary>
-    private static readonly TimeSpan MinSyncTime = TimeSpan.FromMilliseconds(1);
+    public static readonly TimeSpan MinSyncTime = TimeSpan.FromMilliseconds(1);
 
     private readonly int _min = min;
     private TimeSpan _lone;

@@ -40,8 +40,11 @@ internal sealed class LogFlusher(LogState state, bool isAsClosed)
 
     public FlushRequests Requests { get; private set; } = null!;
 
+    /// <summary>Whether a cut is not durable yet, so that a power failure could bring its records back.</summary>
+    public bool HasUnfinishedCut => state.Notes.BlockAppends;
+
     /// <summary>Whether a flush has to come next, to finish a cut or because <c>flush.messages</c> requires it.</summary>
-    public bool IsDue => state.Notes.BlockAppends || state.LogEndOffset - state.DurableEnd >= Math.Max(state.Config.FlushMessages, 1);
+    public bool IsDue => HasUnfinishedCut || state.LogEndOffset - state.DurableEnd >= Math.Max(state.Config.FlushMessages, 1);
 
     /// <summary>Whether some work has failed, or was left by the load. <see cref="Post"/> makes up for it.</summary>
     public bool IsBehind => Volatile.Read(ref _owed) != Nothing;

@@ -59,7 +59,7 @@ public sealed class ConcurrentFetchTests : IDisposable
         var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
         var throttle = new ReplicationThrottle(new(samples: 11, sampleMs: 1000), _time);
         _handler = new(
-            new(table), new(10, MemoryBudget.Unlimited(), _time, new Random(1)), converter, new(static _ => 1), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
+            table, new(10, MemoryBudget.Unlimited(), _time, new Random(1)), converter, new(static _ => 1), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
 
         using var batch = new RecordBatchBuilder(new());
         batch.Append(_time.GetUtcNow().ToUnixTimeMilliseconds(), null, new byte[10]);

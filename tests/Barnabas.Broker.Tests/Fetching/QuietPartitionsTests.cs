@@ -42,7 +42,7 @@ public sealed class QuietPartitionsTests : IDisposable
         _logs = LogManager.Open(new() { LogDirectories = ["/data"], Context = new(_time, new Random(1)) { Disk = new MemoryDisk(_time) } });
         var converter = new FetchDownConverter(NullLogger<FetchDownConverter>.Instance);
         var throttle = new ReplicationThrottle(new(samples: 11, sampleMs: 1000), _time);
-        _handler = new(new(_table), new(Slots, MemoryBudget.Unlimited(), _time, new Random(1)), converter, new(ActiveEpochOf), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
+        _handler = new(_table, new(Slots, MemoryBudget.Unlimited(), _time, new Random(1)), converter, new(ActiveEpochOf), throttle, new(static () => MetadataImage.Empty), int.MaxValue, _time);
     }
 
     [Theory]

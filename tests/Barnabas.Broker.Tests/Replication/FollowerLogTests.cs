@@ -430,7 +430,7 @@ public sealed class FollowerLogTests : IDisposable
     private void Proceed(FollowedPartition followed) => FollowerLog.Proceed(_plan, _partition, followed);
 
     private long? NextFetchOffset(long nowMs) =>
-        _plan.Next(nowMs, isFlushing: followed => FollowerLog.FlushIfDue(_partition, followed))?.Topics[0].Partitions[0].FetchOffset;
+        _plan.Next(nowMs, isFlushing: followed => FollowerFlush.HoldsBack(_partition, followed))?.Topics[0].Partitions[0].FetchOffset;
 
     private byte[] Bytes()
     {

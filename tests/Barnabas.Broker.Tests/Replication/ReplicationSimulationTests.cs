@@ -92,6 +92,7 @@ public sealed class ReplicationSimulationTests
             Mistake.ReopenTransactions => Situations.IdleLeaders | Situations.Transactions,
             Mistake.ExpireWithoutReplicas => Situations.Compaction | Situations.ExpiringTombstones | Situations.Transactions,
             Mistake.ForgetSickness => Situations.SickBrokers,
+            Mistake.CountFetchedAsStored => Situations.SlowFlushes,
             _ => null,
         };
         string? FailureOf(int seed) => InvariantWatch.Tolerate(
@@ -108,6 +109,7 @@ public sealed class ReplicationSimulationTests
             Mistake.ExpireWithoutReplicas => "but not its tombstone or marker",
             Mistake.ForgetSickness => "still changes",
             Mistake.CommitBeforeFlush => "before its own flush",
+            Mistake.CountFetchedAsStored => "has not flushed the committed record",
             _ => "FAILED",
         };
         SeedSearch.Find(

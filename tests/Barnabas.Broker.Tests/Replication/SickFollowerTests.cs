@@ -3,6 +3,7 @@ using Barnabas.Broker.Partitions;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Sickness;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
 
 namespace Barnabas.Broker.Tests.Replication;
 
@@ -260,7 +261,9 @@ public sealed class SickFollowerTests
         for (int waitedMs = 0; waitedMs < durationMs; waitedMs += 2 * RoundMs)
         {
             Run(RoundMs, third: Never);
-            _links.OnFlushDelay(3, FlushDelay.In(new FlushDelay(waitedMs + RoundMs, stepMs).ToFields())!.Value);
+            var request = new FetchRequest();
+            new FlushDelay(waitedMs + RoundMs, stepMs).AddTo(request);
+            _links.OnFlushDelay(3, FlushDelay.In(request.UnknownTaggedFields)!.Value);
             Run(RoundMs, third: Never);
         }
     }

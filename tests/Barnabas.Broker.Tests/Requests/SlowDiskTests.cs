@@ -39,7 +39,7 @@ public sealed class SlowDiskTests : IDisposable
             new RefusedSequences(MemoryBudget.Unlimited()),
             static (_, _) => true);
         _fetch = new(
-            new FetchReader(_disk.Partitions),
+            _disk.Partitions,
             new FetchSessionCache(10, MemoryBudget.Unlimited(), TimeProvider.System, new Random(1)),
             new FetchDownConverter(NullLogger<FetchDownConverter>.Instance),
             new FollowerPolls(static _ => null),

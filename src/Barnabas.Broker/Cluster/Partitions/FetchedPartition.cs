@@ -30,6 +30,9 @@ internal sealed class FetchedPartition(FetchKey key)
     /// <summary>A deletion that the follower knows of, and that this leader may have missed.</summary>
     internal RecordDeletion? Deletion { get; set; }
 
+    /// <inheritdoc cref="FollowerFetch.Stored"/>
+    internal StoredEnd? Stored { get; set; }
+
     /// <summary>Knows whether the partition has to be read. Set when a request or a session takes it.</summary>
     internal PartitionWatch? Watch { get; set; }
 
@@ -51,6 +54,7 @@ internal sealed class FetchedPartition(FetchKey key)
         MaxBytes = request.MaxBytes;
         LogStartOffset = request.LogStartOffset;
         Deletion = request.Deletion;
+        Stored = request.Stored;
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.OwnMessages;
 using Barnabas.Protocol.Wire;
 
@@ -17,6 +18,10 @@ internal readonly record struct FlushDelay(int WaitMs, int SyncStepMs)
             ? new FlushDelay(report.WaitMs, report.SyncStepMs)
             : null;
 
-    public List<RawTaggedField> ToFields() =>
-        [ExtensionField.Of(ExtensionTags.FlushDelay, new FlushDelayReport { WaitMs = WaitMs, SyncStepMs = SyncStepMs })];
+    /// <summary>The field goes first, because the protocol requires rising tags, and a fetch has no lower one.</summary>
+    public void AddTo(FetchRequest request)
+    {
+        var report = new FlushDelayReport { WaitMs = WaitMs, SyncStepMs = SyncStepMs };
+        request.UnknownTaggedFields = [ExtensionField.Of(ExtensionTags.FlushDelay, report), .. request.UnknownTaggedFields ?? []];
+    }
 }

@@ -43,6 +43,9 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     public bool IsPassedOver =>
         _unclean.Epoch >= 0 && _unclean.HasPassedOver(context.BrokerId, Log.AlignedEpoch, Log.LocalLogStartOffset < Log.LogEndOffset);
 
+    /// <summary>Whether the leader's commits may wait for this replica.</summary>
+    public bool IsAwaited => _standing == Standing.Awaited;
+
     private PartitionLog Log => partition.Log;
 
     public void OnCommittedAsLeader() => _hasReplicated = true;
@@ -128,7 +131,7 @@ internal sealed class FollowingReplica(Partition partition, Leadership leadershi
     /// Flushes in the background: at once if commits may wait for this replica, and otherwise as one of the
     /// <see cref="CatchUpFlushes"/>. A failure counts as a refusal of records; the task itself never fails.
     /// </summary>
-    public Task FlushAsync() => context.Tasks.RunAsync("flushing a follower's log", _standing == Standing.Awaited ? FlushNowAsync : FlushInTurnAsync);
+    public Task FlushAsync() => context.Tasks.RunAsync("flushing a follower's log", IsAwaited ? FlushNowAsync : FlushInTurnAsync);
 
     /// <summary>
     /// Returns None if the records from an offset on may be dropped: they were never committed, or a stray will get them.

@@ -160,6 +160,16 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         return true;
     }
 
+    /// <summary>Ignores a confirmation that was meant for another leader epoch, whose log may have had other records.</summary>
+    public void OnConfirmation(FollowerConfirmation confirmation, long nowMs)
+    {
+        if (confirmation.LeaderEpoch == leaderEpoch && Find(confirmation.BrokerId) is { IsAssigned: true } follower)
+        {
+            follower.OnConfirmation(confirmation.BrokerEpoch, confirmation.Stored);
+            follower.Delay.Update(follower.End, End, nowMs);
+        }
+    }
+
     /// <summary>
     /// Returns the offset below which every record is on all in-sync replicas, or -1 if that is not known yet. While a change of the ISR is pending, the larger
     /// ISR counts, and so does a follower that is about to join. For <paramref name="activeEpochOf"/>, see <see cref="Propose"/>.

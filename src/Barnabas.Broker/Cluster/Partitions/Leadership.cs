@@ -296,6 +296,26 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         return isKnown;
     }
 
+    /// <summary>Commits the records that a follower has flushed since its last fetch.</summary>
+    public void OnConfirmation(FollowerConfirmation confirmation)
+    {
+        if (IsDeposed || Followers.IsOutdated(confirmation.BrokerId, confirmation.BrokerEpoch))
+        {
+            return;
+        }
+
+        Effects effects;
+        lock (_gate)
+        {
+            long nowMs = context.Time.MonotonicMs;
+            _leading?.OnConfirmation(confirmation, nowMs);
+            effects = Evaluate(nowMs, mayShrink: false);
+            CheckInvariants();
+        }
+
+        CarryOut(effects);
+    }
+
     /// <summary>Removes followers from the ISR that have been behind for too long, and repeats a flush that has failed.</summary>
     public void CheckFollowers()
     {

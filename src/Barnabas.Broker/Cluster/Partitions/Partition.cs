@@ -319,6 +319,9 @@ internal sealed class Partition
     /// <summary>Updates a follower's state from its fetch. Returns false if the sender is not a follower, or its broker epoch is stale.</summary>
     internal bool OnFollowerFetch(FollowerFetch fetch, long logEnd) => _leadership.OnFetch(fetch, logEnd);
 
+    /// <inheritdoc cref="Leadership.OnConfirmation"/>
+    internal void OnFollowerConfirmation(FollowerConfirmation confirmation) => _leadership.OnConfirmation(confirmation);
+
     /// <inheritdoc cref="FollowerFacts.Include"/>
     internal bool IsFollowedBy(int brokerId, long brokerEpoch) => _leadership.Followers.Include(brokerId, brokerEpoch);
 

@@ -150,6 +150,7 @@ internal static class PartitionReading
         {
             var fetch = new FollowerFetch(limits.ReplicaId, limits.ReplicaEpoch, asked.FetchOffset, asked.LogStartOffset)
             {
+                Stored = asked.Stored,
                 Standing = asked.Watch,
                 WaitsForMore = limits.MinBytes > 1,
                 SentBytes = read.FirstEntryIncomplete ? 0 : read.Records?.Length ?? 0,

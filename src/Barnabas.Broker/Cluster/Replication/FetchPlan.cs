@@ -1,5 +1,8 @@
+using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.OwnMessages;
+using Barnabas.Protocol.Wire;
 using Barnabas.Threading;
 
 namespace Barnabas.Broker.Replication;
@@ -46,6 +49,9 @@ internal sealed class FetchPlan(FetchPlanOptions options)
     public (FollowedPartition Partition, long Ms)? LongestFlushWait { get; private set; }
 
     public int Count => _partitions.Count;
+
+    /// <summary>Whether the leader has made its <see cref="FetchAheadOffer"/> for the current session.</summary>
+    public bool MayFetchAhead { get; private set; }
 
     /// <summary>Whether any partition is not suspended.</summary>
     public bool IsActive => _partitions.Count > _suspended.Count;
@@ -110,7 +116,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
 
     /// <summary>
     /// Returns the next request, or null if there is nothing to fetch. <paramref name="delayMsOf"/> returns how much longer a suspended partition has to wait.
-    /// A fetch tells the leader that the records below its offset are stored, so it leaves out the partitions for which <paramref name="isFlushing"/> is true.
+    /// It leaves out the partitions for which <paramref name="isFlushing"/> is true: see <see cref="FollowerFlush.HoldsBack"/>.
     /// </summary>
     public FetchRequest? Next(long nowMs, Func<FollowedPartition, long>? delayMsOf = null, Func<FollowedPartition, bool>? isFlushing = null)
     {
@@ -142,6 +148,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
                 LongestFlushWait = (partition, waitedMs);
             }
 
+            partition.Run = MayFetchAhead ? partition.Run : null;
             if (isFlushing?.Invoke(partition) == true)
             {
                 WaitForFlush(partition, nowMs);
@@ -169,6 +176,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             MaxBytes = options.MaxBytes,
             SessionId = _sessionId,
             SessionEpoch = _sessionEpoch,
+            UnknownTaggedFields = isFull ? FetchAheadOffer.ToFields() : null,
         };
         AskInOrder(named, request.Topics);
         if (!isFull && _forgotten.Count > 0)
@@ -199,14 +207,58 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             return null;
         }
 
-        _lastRequestMs = nowMs;
-        return new FetchRequest
+        return WithoutPartitions(nowMs);
+    }
+
+    /// <summary>Makes the next request name partitions whose flushes have ended, in case their confirmation is lost.</summary>
+    public void OnFlushed(IReadOnlyList<FollowedPartition> partitions)
+    {
+        foreach (var partition in partitions)
         {
-            ReplicaState = new() { ReplicaId = options.BrokerId, ReplicaEpoch = options.BrokerEpoch() },
-            MaxWaitMs = 0,
-            SessionId = NoSession,
-            SessionEpoch = SessionlessEpoch,
-        };
+            if (partition.IsInSession)
+            {
+                Change(partition);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns a request that confirms what some partitions have stored since they were last fetched ahead, and reports a
+    /// delay. Returns null if there is nothing to tell. The request may be sent during a fetch, and gets no response.
+    /// </summary>
+    public FetchRequest? NextConfirmation(IReadOnlyList<FollowedPartition> partitions, FlushDelay? delay, long nowMs)
+    {
+        if (!MayFetchAhead)
+        {
+            return null;
+        }
+
+        var confirmation = new FlushConfirmation();
+        foreach (var partition in partitions)
+        {
+            if (IsFollowed(partition) && partition.Run is { Told: { } told } run && run.ReadStored() is { } stored && stored.Offset > told.Offset)
+            {
+                run.Told = stored;
+                confirmation.Partitions.Add(new FlushConfirmation.ConfirmedPartition
+                {
+                    TopicId = partition.TopicId,
+                    Index = partition.Index,
+                    LeaderEpoch = partition.LeaderEpoch,
+                    Run = stored.Run,
+                    StoredEnd = stored.Offset,
+                });
+            }
+        }
+
+        if (confirmation.Partitions.Count == 0 && (delay is not { WaitMs: >= (int)FlushReportMs } || nowMs - _lastRequestMs < FlushReportMs))
+        {
+            return null;
+        }
+
+        FetchRequest request = WithoutPartitions(nowMs);
+        request.UnknownTaggedFields = [ExtensionField.Of(ExtensionTags.FlushConfirmation, confirmation)];
+        delay?.AddTo(request);
+        return request;
     }
 
     /// <summary>Updates the session from a response. Returns false if the session is lost; the next request then opens another.</summary>
@@ -219,6 +271,7 @@ internal sealed class FetchPlan(FetchPlanOptions options)
             return false;
         }
 
+        MayFetchAhead |= _sessionEpoch == FirstEpoch && FetchAheadOffer.IsIn(response.UnknownTaggedFields);
         _sessionId = response.SessionId;
         _sessionEpoch = _sessionId == NoSession ? FirstEpoch : NextEpoch(_sessionEpoch);
         if (_sessionId == NoSession)
@@ -259,8 +312,21 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         _lastFlushCheckMs = Math.Max(_lastFlushCheckMs, due);
     }
 
+    private FetchRequest WithoutPartitions(long nowMs)
+    {
+        _lastRequestMs = nowMs;
+        return new FetchRequest
+        {
+            ReplicaState = new() { ReplicaId = options.BrokerId, ReplicaEpoch = options.BrokerEpoch() },
+            MaxWaitMs = 0,
+            SessionId = NoSession,
+            SessionEpoch = SessionlessEpoch,
+        };
+    }
+
     private void ForgetSession()
     {
+        MayFetchAhead = false;
         _forgotten.Clear();
         _inSession = 0;
         foreach (var partition in _partitions.Values.Where(static partition => partition.IsInSession))
@@ -341,6 +407,6 @@ internal sealed class FetchPlan(FetchPlanOptions options)
         LastFetchedEpoch = partition.LastEpoch,
         LogStartOffset = partition.LogStart,
         PartitionMaxBytes = options.PartitionMaxBytes,
-        UnknownTaggedFields = partition.Deletion?.ToFields(),
+        UnknownTaggedFields = partition.Run?.Told?.ToFields() ?? partition.Deletion?.ToFields(),
     };
 }

@@ -11,6 +11,8 @@ internal sealed record FetchPlanOptions
     /// <summary>Returns this broker's epoch.</summary>
     public required Func<long> BrokerEpoch { get; init; }
 
+    public FetchRuns Runs { get; } = new();
+
     /// <summary>Whether this broker has withdrawn its replica of a partition.</summary>
     public Func<TopicPartition, bool> IsWithdrawn { get; init; } = static _ => false;
 

@@ -47,6 +47,9 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
     /// <summary>The latest flush of its log that the fetcher has started.</summary>
     public Task Flush { get; set; } = Task.CompletedTask;
 
+    /// <summary>Null unless it is fetched ahead of its flushes.</summary>
+    public FetchRun? Run { get; set; }
+
     /// <summary>
     /// The log's end after the latest append, if that was below the leader's high watermark. A fetch from there neither commits
     /// records nor admits the replica to the ISR, so it needs no flush.
@@ -85,6 +88,7 @@ internal sealed class FollowedPartition(Guid topicId, int index, int leaderEpoch
         copy.IsChanged = false;
         copy.IsSuspended = false;
         copy.LastMove = 0;
+        copy.Run = null;
         return copy;
     }
 

@@ -135,18 +135,6 @@ internal static class FollowerLog
         plan.Move(followed, offset, lastEpoch, own.Start);
     }
 
-    /// <summary>Starts a flush in the background if one is due and none is running. Returns whether one is due.</summary>
-    public static bool FlushIfDue(Partition partition, FollowedPartition followed)
-    {
-        bool isDue = partition.Log.Flusher.IsDue && followed.BehindAt != partition.Log.LogEndOffset;
-        if (isDue && followed.Flush.IsCompleted)
-        {
-            followed.Flush = partition.AsFollower.FlushAsync();
-        }
-
-        return isDue;
-    }
-
     /// <summary>A fetch from the leader's start would put this replica into the ISR, which makes the cluster forget the unclean election.</summary>
     private static bool MustProbe(Partition partition) =>
         partition.AsFollower.IsPassedOver && partition.Log.LogStartOffset < partition.Log.LogEndOffset;

@@ -28,6 +28,11 @@ internal sealed class FollowerPolls(Func<int, long?> activeEpochOf)
     public void OnFetch(int brokerId, FlushDelay? delay)
     {
         Interlocked.Increment(ref _fetches);
+        OnFlushDelay(brokerId, delay);
+    }
+
+    public void OnFlushDelay(int brokerId, FlushDelay? delay)
+    {
         if (delay is { } reported)
         {
             Links?.OnFlushDelay(brokerId, reported);

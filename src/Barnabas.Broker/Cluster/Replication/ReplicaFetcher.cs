@@ -6,7 +6,7 @@ using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.Storage.Journaling;
+using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Records;
 using Barnabas.Threading;
 using Microsoft.Extensions.Logging;
@@ -41,14 +41,12 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// <summary>Keeps a repeated unexpected failure from flooding the log.</summary>
     private static readonly TimeSpan FailureBackoff = TimeSpan.FromSeconds(1);
 
-    /// <summary>A healthy disk flushes within this time, so that its partitions miss no request.</summary>
-    private static readonly TimeSpan MaxFlushWait = TimeSpan.FromMilliseconds(20);
-
     private readonly BrokerLink _link;
     private readonly IFetcherOwner _owner;
     private readonly LeaderOffsets _offsets;
     private readonly RemoteRestarts _restarts;
     private readonly FetchPlan _plan;
+    private readonly FetcherFlushes _flushes;
     private readonly ReplicationThrottle _throttle;
     private readonly SilentLeaders _silent;
     private readonly Func<TopicPartition, bool> _isWithdrawn;
@@ -81,6 +79,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         _offsets = new(link, options.BrokerId, _stopping.Token);
         _restarts = new(_offsets, options.SkipsUploaded, tasks, _stopping.Token);
         _plan = new(options);
+        _flushes = new FetcherFlushes(_plan, _gate, options.Runs, ConfirmAsync, tasks, _stopping.Token);
         _throttle = settings.Throttle;
         _silent = settings.Silent;
         _isWithdrawn = options.IsWithdrawn;
@@ -200,7 +199,8 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         await _threads.Share(predecessors).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         bool hasBegun = false;
         Func<FollowedPartition, long> delayMsOf = DelayMsOf;
-        Func<FollowedPartition, bool> isFlushing = followed => FollowerLog.FlushIfDue(_partitions[followed], followed);
+        Func<FollowedPartition, bool> isFlushing = followed => FollowerFlush.HoldsBack(_partitions[followed], followed);
+        Func<FollowedPartition, DiskActivity> diskOf = followed => _partitions[followed].Log.Activity;
         while (!_stopping.IsCancellationRequested)
         {
             try
@@ -219,7 +219,11 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                     request = _plan.Next(_time.MonotonicMs, delayMsOf, isFlushing);
                     isReport = request is null;
                     request ??= _plan.NextReport(_time.MonotonicMs);
-                    request?.UnknownTaggedFields = LongestFlushDelay()?.ToFields();
+                    if (request is not null)
+                    {
+                        _flushes.LongestDelay(diskOf)?.AddTo(request);
+                    }
+
                     _work = _work.Task.IsCompleted && !_stopping.IsCancellationRequested ? new(_threads) : _work;
                 }
 
@@ -277,15 +281,17 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
     }
 
-    /// <summary>Called under the lock. The plan counts a wait only from the end of <see cref="MaxFlushWait"/>.</summary>
-    private FlushDelay? LongestFlushDelay()
+    private async Task ConfirmAsync(FetchRequest request)
     {
-        if (_plan.LongestFlushWait is not var (followed, waitedMs) || _partitions[followed].Log.Activity.Steps.Recent is not { } step)
+        try
         {
-            return null;
+            await _link.TellIfConnectedAsync(ApiKey.Fetch, request).ConfigureAwait(false);
         }
-
-        return new FlushDelay(int.CreateSaturating(waitedMs + MaxFlushWait.TotalMilliseconds), int.CreateSaturating(step.TotalMilliseconds));
+        catch (BrokerLinkException failure)
+        {
+            // The pending fetch fails too, and the next one repeats the confirmation.
+            LogNotConfirmed(Leader, failure.Message);
+        }
     }
 
     private void EndSilence()
@@ -384,8 +390,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
 
         bool isLarge = RecordBytesOf(response) >= _largeResponseBytes;
-        List<Task>? flushes = null;
-        List<(Partition, FollowedPartition)>? gathered = null;
+        ResponseFlush flush = _flushes.Begin();
         foreach (var topic in response.Responses)
         {
             foreach (var data in topic.Partitions)
@@ -432,15 +437,8 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
                 bool hasFailed = error != ErrorCode.None || data.ErrorCode != ErrorCode.None;
                 bool leaves = followed.ChangesFetcher(hasFailed ? null : partition.Log.LogEndOffset < data.HighWatermark, isLarge);
-                if (isLarge || leaves)
-                {
-                    StartFlush(partition, followed, ref flushes);
-                }
-                else if (partition.Log.Flusher.IsDue)
-                {
-                    (gathered ??= []).Add((partition, followed));
-                }
-
+                bool hasNewRecords = !hasFailed && !leaves && data.Records.Length > 0;
+                flush.Add(partition, followed, hasNewRecords, startsNow: isLarge || leaves);
                 if (leaves)
                 {
                     _owner.HandOver(this, partition, followed);
@@ -448,34 +446,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             }
         }
 
-        if (gathered is not null)
-        {
-            StartFlushesTogether(gathered, ref flushes);
-        }
-
-        if (flushes is not null)
-        {
-            await Task.WhenAll(flushes).WaitAsync(MaxFlushWait, _time, _stopping.Token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    /// <summary>The flushes of a small response share one round of the journal.</summary>
-    private static void StartFlushesTogether(List<(Partition, FollowedPartition)> gathered, ref List<Task>? flushes)
-    {
-        using var gathering = FlushGathering.Begin();
-        foreach (var (partition, followed) in gathered)
-        {
-            StartFlush(partition, followed, ref flushes);
-        }
-    }
-
-    private static void StartFlush(Partition partition, FollowedPartition followed, ref List<Task>? flushes)
-    {
-        if (followed.Flush.IsCompleted && FollowerLog.FlushIfDue(partition, followed))
-        {
-            (flushes ??= []).Add(followed.Flush);
-        }
+        await _flushes.EndAsync(flush).ConfigureAwait(false);
     }
 
     private static long RecordBytesOf(FetchResponse response)
@@ -602,6 +573,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {Leader} cannot be followed at the moment: {Reason}")]
     private partial void LogNotAnswered(BrokerNode leader, string reason);
+
+    [LoggerMessage(Level = LogLevel.Debug, Message = "A flush could not be confirmed to broker {Leader}: {Reason}")]
+    private partial void LogNotConfirmed(BrokerNode leader, string reason);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Fetching from {Leader} failed unexpectedly; retrying. If this repeats, please report it")]
     private partial void LogFailed(Exception failure, BrokerNode leader);

@@ -8,7 +8,9 @@ using Barnabas.Metadata.Images;
 using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.OwnMessages;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Fetching;
 
@@ -24,6 +26,7 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
     private const short FirstVersionWithReplicaState = 15;
 
     private readonly FetchReader _reader;
+    private readonly FlushConfirmations _confirmations;
     private readonly FetchSessionCache _sessions;
     private readonly FetchDownConverter _downConverter;
     private readonly FollowerPolls _followers;
@@ -33,7 +36,7 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
     private readonly TimeProvider _time;
 
     internal FetchHandler(
-        FetchReader reader,
+        PartitionTable partitions,
         FetchSessionCache sessions,
         FetchDownConverter downConverter,
         FollowerPolls followers,
@@ -42,7 +45,8 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
         int fetchMaxBytes,
         TimeProvider time)
     {
-        _reader = reader;
+        _reader = new FetchReader(partitions);
+        _confirmations = new FlushConfirmations(partitions);
         _sessions = sessions;
         _downConverter = downConverter;
         _followers = followers;
@@ -63,6 +67,14 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
         bool isFollower = claimsToFollow && context.May(Right.ClusterAction);
         context.IsFromFollower = isFollower;
         context.Network?.IsOfFollower = isFollower;
+        if (isFollower && ExtensionField.Find<FlushConfirmation>(ExtensionTags.FlushConfirmation, request.UnknownTaggedFields) is { } confirmation)
+        {
+            context.Quotas?.Exempt();
+            _followers.OnFlushDelay(request.ReplicaState.ReplicaId, FlushDelay.In(request.UnknownTaggedFields));
+            _confirmations.Apply(request.ReplicaState.ReplicaId, request.ReplicaState.ReplicaEpoch, confirmation);
+            return new ValueTask<FetchResponse?>(result: null);
+        }
+
         var error = FetchContext.Resolve(_sessions, SessionOf(request, version, isFollower, context.Connection), out var fetch);
         if (fetch is null)
         {
@@ -108,7 +120,18 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
             fetch.Watch.OnFetch(_time.MonotonicMs);
         }
 
-        return PollAsync(context, fetch, limits, TimeSpan.FromMilliseconds(fetch.IsEmpty ? 0 : request.MaxWaitMs));
+        var polling = PollAsync(context, fetch, limits, TimeSpan.FromMilliseconds(fetch.IsEmpty ? 0 : request.MaxWaitMs));
+
+        // A confirmation is bound to the broker epoch, which earlier versions lack.
+        bool offers = isFollower && version >= FirstVersionWithReplicaState && FetchAheadOffer.IsIn(request.UnknownTaggedFields);
+        return offers ? WithOfferAsync(polling) : polling;
+    }
+
+    private static async ValueTask<FetchResponse?> WithOfferAsync(ValueTask<FetchResponse?> polling)
+    {
+        FetchResponse? response = await polling.ConfigureAwait(false);
+        response!.UnknownTaggedFields = FetchAheadOffer.ToFields();
+        return response;
     }
 
     /// <summary>Reads the partitions that are due, and again whenever enough bytes have arrived, until the time limit.</summary>
@@ -264,6 +287,7 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
                     MaxBytes = asked.PartitionMaxBytes,
                     LogStartOffset = asked.LogStartOffset,
                     Deletion = isFollower ? RecordDeletion.In(asked.UnknownTaggedFields) : null,
+                    Stored = isFollower ? StoredEnd.In(asked.UnknownTaggedFields) : null,
                 };
                 if (places is null || places.TryAdd(partition.Key, partitions.Count))
                 {

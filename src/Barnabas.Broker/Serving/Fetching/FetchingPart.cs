@@ -16,7 +16,7 @@ internal sealed class FetchingPart(NodeContext node, MetadataPart metadata, Repl
     public override IEnumerable<IApiHandler> HandlersFor(HandlerSite site) => site.IsOfController ? [] :
     [
         new FetchHandler(
-            new(replication.Partitions),
+            replication.Partitions,
             _sessions,
             new(node.Logging.CreateLogger<FetchDownConverter>()),
             replication.Followers,
