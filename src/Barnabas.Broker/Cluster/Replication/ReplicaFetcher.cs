@@ -43,8 +43,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     private readonly BrokerLink _link;
     private readonly IFetcherOwner _owner;
-    private readonly LeaderOffsets _offsets;
-    private readonly RemoteRestarts _restarts;
+    private readonly FetchedData _data;
     private readonly FetchPlan _plan;
     private readonly FetcherFlushes _flushes;
     private readonly ReplicationThrottle _throttle;
@@ -76,8 +75,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         FetchPlanOptions options = settings.Plan;
         _link = link;
         _owner = owner;
-        _offsets = new(link, options.BrokerId, _stopping.Token);
-        _restarts = new(_offsets, options.SkipsUploaded, tasks, _stopping.Token);
+        _data = new FetchedData(link, options, tasks, logger, _stopping.Token);
         _plan = new(options);
         _flushes = new FetcherFlushes(_plan, _gate, options.Runs, ConfirmAsync, tasks, _stopping.Token);
         _throttle = settings.Throttle;
@@ -411,24 +409,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                     continue;
                 }
 
-                long? deletedBelow = DeletedBelowField.Read(data.UnknownTaggedFields);
-                if (deletedBelow is not null)
-                {
-                    partition.AsFollower.BeginRefusal(deletedBelow.Value, followed.LeaderEpoch);
-                }
-
-                var error = data.ErrorCode switch
-                {
-                    _ when followed.IsAtDamage => FollowerLog.CutDamage(partition, followed, data.ErrorCode),
-                    ErrorCode.OffsetOutOfRange => await AlignAsync(partition, followed).ConfigureAwait(false),
-                    ErrorCode.OffsetMovedToTieredStorage => await _restarts.StepAsync(partition, followed).ConfigureAwait(false),
-                    _ => Take(partition, followed, data),
-                };
-                if (deletedBelow is not null)
-                {
-                    partition.AsFollower.EndRefusal(deletedBelow.Value, followed.LeaderEpoch, error);
-                }
-
+                var error = await _data.ApplyAsync(partition, followed, data).ConfigureAwait(false);
                 Proceed(partition, followed, error);
                 if (error == ErrorCode.None && _throttle.Covers(partition.Id))
                 {
@@ -474,61 +455,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             {
                 _plan.Suspend(followed, _time.MonotonicMs, delayMs);
             }
-        }
-    }
-
-    private ErrorCode Take(Partition partition, FollowedPartition followed, FetchResponse.PartitionData data)
-    {
-        long end = partition.Log.LogEndOffset;
-        try
-        {
-            var error = FollowerLog.Take(partition, followed, data);
-            LogIfTruncated(partition, end);
-            return error;
-        }
-        catch (Exception failure)
-        {
-            // Only this partition pauses; the others of the same leader continue.
-            LogNotTaken(followed.Failures == 0 ? LogLevel.Error : LogLevel.Debug, failure, partition.Id, Leader);
-            return ErrorCode.UnknownServerError;
-        }
-    }
-
-    private async Task<ErrorCode> AlignAsync(Partition partition, FollowedPartition followed)
-    {
-        var latest = await _offsets.ListAsync(partition.Id, followed.LeaderEpoch, ListOffsetsTimestamp.Latest).ConfigureAwait(false);
-        if (latest.ErrorCode != ErrorCode.None)
-        {
-            return latest.ErrorCode;
-        }
-
-        long end = partition.Log.LogEndOffset;
-        if (FollowerLog.AlignEnd(partition, followed, latest.Offset) is { } outcome)
-        {
-            LogIfTruncated(partition, end);
-            return outcome;
-        }
-
-        var earliest = await _offsets.ListAsync(partition.Id, followed.LeaderEpoch, ListOffsetsTimestamp.Earliest).ConfigureAwait(false);
-        if (earliest.ErrorCode != ErrorCode.None)
-        {
-            return earliest.ErrorCode;
-        }
-
-        var error = FollowerLog.AlignStart(partition, followed, earliest.Offset);
-        if (partition.Log.LogEndOffset > end)
-        {
-            partition.Report(new ReplicationEvent.LeaderStartsLater(partition.Id, end, Leader, earliest.Offset));
-        }
-
-        return error;
-    }
-
-    private void LogIfTruncated(Partition partition, long before)
-    {
-        if (partition.Log.LogEndOffset is var end && end < before)
-        {
-            partition.Report(new ReplicationEvent.Diverged(partition.Id, before, Leader, end));
         }
     }
 
@@ -579,7 +505,4 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Fetching from {Leader} failed unexpectedly; retrying. If this repeats, please report it")]
     private partial void LogFailed(Exception failure, BrokerNode leader);
-
-    [LoggerMessage(Message = "The response of {Leader} for {Partition} could not be applied; retrying. If the replica stays behind, please report it")]
-    private partial void LogNotTaken(LogLevel level, Exception failure, TopicPartition partition, BrokerNode leader);
 }

@@ -51,7 +51,7 @@ internal sealed class UnhealthyReplicas(PartitionTable table, LogManager logs, D
 
     /// <summary>
     /// While only flushes hang, the same load may slow down every broker. So only leaders give way, one after the other, as long
-    /// as enough replicas remain for writes. A follower that waits for its flush stops fetching, so its leader drops it.
+    /// as enough replicas remain for writes. A follower whose flush hangs confirms nothing, so its leader drops it.
     /// </summary>
     private bool ShouldStay(PartitionLog log) =>
         !BlocksMoreThanFlushes(log.Activity)
