@@ -23,7 +23,7 @@ internal sealed class IdempotentProducer : Producer
         Next();
     }
 
-    private bool NeedsReplicas => _acks < 0;
+    private bool NeedsReplicas => _acks < 0 || Cluster.Settings.ReplicatesBeforeAck;
 
     private void StartOver() => (_producerId, _sequence) = (Cluster.NextProducerId(), 0);
 

@@ -73,6 +73,9 @@ internal sealed record Settings
     /// <summary><c>flush.messages=1</c>: then a loss of power costs nothing.</summary>
     public bool FlushesEveryRecord { get; }
 
+    /// <summary><c>barnabas.replicate.before.ack</c>. The runs with slow flushes have the broker's defaults.</summary>
+    public bool ReplicatesBeforeAck => Has(Situations.SlowFlushes);
+
     /// <summary>How much a fetch may return.</summary>
     public int FetchBytes { get; }
 

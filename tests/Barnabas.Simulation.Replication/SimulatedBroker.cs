@@ -351,6 +351,7 @@ internal sealed class SimulatedBroker(int id, SimulatedCluster cluster, Random r
 
         long highWatermark = _cluster.Mistake == Mistake.HighWatermarkFromLogEnd ? log.LogEndOffset : Disk.Checkpoints.GetValueOrDefault(index).HighWatermark;
         var partition = _partitions[index] = new Partition(log.TopicPartition, topicId, log, highWatermark, _context);
+        partition.ReplicatesBeforeAck = _cluster.Settings.ReplicatesBeforeAck;
         partition.Configure(log.Config, _cluster.Settings.MinInSync);
         _table.Put(SimulatedCluster.Topic, topicId, [partition], []);
         return partition;
