@@ -92,6 +92,7 @@ public sealed class ReplicationSimulationTests
             Mistake.ReopenTransactions => Situations.IdleLeaders | Situations.Transactions,
             Mistake.ExpireWithoutReplicas => Situations.Compaction | Situations.ExpiringTombstones | Situations.Transactions,
             Mistake.ForgetSickness => Situations.SickBrokers,
+            Mistake.ElectAnyReplica => Situations.ReplacedProcesses,
             Mistake.CountFetchedAsStored => Situations.SlowFlushes,
             _ => null,
         };
