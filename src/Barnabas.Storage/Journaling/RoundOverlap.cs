@@ -1,3 +1,5 @@
+using Barnabas.Storage.Disk.Watching;
+
 namespace Barnabas.Storage.Journaling;
 
 /// <summary>
@@ -21,9 +23,6 @@ internal sealed class RoundOverlap(int min)
     /// <summary>The longest pause, in windows, between two attempts to overlap more.</summary>
     private const int MaxBackoff = 64;
 
-    /// <summary>With quicker syncs, small rounds cost more time than waiting for the running one.</summary>
-    public static readonly TimeSpan MinSyncTime = TimeSpan.FromMilliseconds(1);
-
     private readonly int _min = min;
     private TimeSpan _lone;
     private Counts _counts;
@@ -46,7 +45,7 @@ internal sealed class RoundOverlap(int min)
             _lone += (syncTime - _lone) / 4;
         }
 
-        _counts.Quick += syncTime < MinSyncTime ? 1 : 0;
+        _counts.Quick += syncTime < SyncSpeed.SlowSync ? 1 : 0;
         if (++_counts.Rounds == Window)
         {
             Adapt(_counts);

@@ -6,11 +6,12 @@ using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Storage.Disk.Watching;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Replication;
 
-/// <summary>Broker 1 leads. Broker 2 follows, and has just had a slow flush.</summary>
+/// <summary>Broker 1 leads. Broker 2 follows, and has a slow disk.</summary>
 [Slow]
 public sealed class FetchAheadTests : IAsyncLifetime
 {
@@ -90,16 +91,19 @@ public sealed class FetchAheadTests : IAsyncLifetime
     private async Task StartAsync(Func<BrokerOptions, BrokerOptions>? adjustLeader = null)
     {
         var disk = DataDisk.Create(out _disk);
+
+        // This is the time that a sync takes on that disk. No assertion depends on it.
+        _disk.OnFlush = static () => Thread.Sleep(2 * SyncSpeed.SlowSync);
         _leader = await _site.StartBrokerAsync(1, adjust: adjustLeader);
         _follower = await _site.StartBrokerAsync(2, adjust: options => options with { Disk = disk }, settings: "replica.fetch.wait.max.ms=25000");
         await QuorumSite.CreateTopicAsync(_leader, Topic, 1, 2);
         await QuorumSite.UntilWrittenAsync(_leader, Topic);
 
-        _disk.Stall();
-        Task<ErrorCode> slow = await CopyAsync();
-        await WaitInVainForRecordsAsync();
-        _disk.Resume();
-        Assert.Equal(ErrorCode.None, await slow);
+        // The follower learns from these that its flushes are slow.
+        for (int i = 0; i < 40; i++)
+        {
+            Assert.Equal(ErrorCode.None, await WriteAsync());
+        }
     }
 
     /// <summary>Writes a record, and waits until the follower has it. Returns the outcome of the write.</summary>

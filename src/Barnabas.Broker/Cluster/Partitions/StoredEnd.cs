@@ -14,7 +14,7 @@ internal sealed record StoredEnd(long Run, long Offset)
     /// <summary>Returns null if there is no such field.</summary>
     /// <exception cref="ProtocolException">The field is malformed.</exception>
     public static StoredEnd? In(List<RawTaggedField>? fields) =>
-        ExtensionField.Find<FetchAheadReport>(ExtensionTags.FetchAhead, fields) is { } report
+        fields is not null && ExtensionField.Find<FetchAheadReport>(ExtensionTags.FetchAhead, fields) is { } report
             ? new StoredEnd(report.Run, report.StoredEnd)
             : null;
 

@@ -46,7 +46,7 @@ internal sealed class FetcherFlushes(
     {
         lock (gate)
         {
-            bool goesAhead = plan.MayFetchAhead && _usual >= RoundOverlap.MinSyncTime && _unflushed.Count < MaxAhead;
+            bool goesAhead = plan.MayFetchAhead && _usual >= SyncSpeed.SlowSync && _unflushed.Count < MaxAhead;
             return new ResponseFlush(goesAhead ? runs : null);
         }
     }

@@ -53,7 +53,10 @@ internal sealed class ResponseFlush(FetchRuns? runs)
     private void StartFlush(Entry entry)
     {
         var (partition, followed, hasNewRecords) = entry;
-        if (runs is not null && hasNewRecords && FollowerFlush.TryStartAhead(partition, followed, runs))
+
+        // If a quick disk's flushes take long, the processors are busy, and more messages would make that worse.
+        bool gainsTime = hasNewRecords && !partition.Log.Activity.Speed.IsQuick;
+        if (runs is not null && gainsTime && FollowerFlush.TryStartAhead(partition, followed, runs))
         {
             (_ahead ??= []).Add(followed);
             Disk = partition.Log.Activity;

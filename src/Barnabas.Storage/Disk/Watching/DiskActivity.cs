@@ -44,6 +44,8 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
     /// <summary>The times of the syncs of files and directories that have returned.</summary>
     public DurationTotals Syncs { get; } = new();
 
+    public SyncSpeed Speed { get; } = new();
+
     /// <summary>The times from asking for a log's flush until the flush was done.</summary>
     public DurationTotals FlushWaits { get; } = new();
 
@@ -83,7 +85,7 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
     }
 
     /// <summary>Watches and times a sync until the result is disposed.</summary>
-    public SyncScope BeginSync(string path) => new(Begin(DiskCall.Sync, path), Syncs, time);
+    public SyncScope BeginSync(string path) => new(Begin(DiskCall.Sync, path), this, time);
 
     /// <summary>Called once for each shared flush of a log. Takes no lock and allocates nothing.</summary>
     /// <param name="wait">The time from the first request for the flush until the flush was done.</param>
@@ -178,13 +180,15 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
         public void Dispose() => activity?.End(index);
     }
 
-    public readonly struct SyncScope(Scope call, DurationTotals syncs, TimeProvider time) : IDisposable
+    public readonly struct SyncScope(Scope call, DiskActivity disk, TimeProvider time) : IDisposable
     {
         private readonly long _began = time.GetTimestamp();
 
         public void Dispose()
         {
-            syncs.Add(time.GetElapsedTime(_began));
+            TimeSpan duration = time.GetElapsedTime(_began);
+            disk.Syncs.Add(duration);
+            disk.Speed.OnSync(duration);
             call.Dispose();
         }
     }
