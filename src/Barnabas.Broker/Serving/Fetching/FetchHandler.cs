@@ -67,11 +67,14 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
         bool isFollower = claimsToFollow && context.May(Right.ClusterAction);
         context.IsFromFollower = isFollower;
         context.Network?.IsOfFollower = isFollower;
-        if (isFollower && ExtensionField.Find<FlushConfirmation>(ExtensionTags.FlushConfirmation, request.UnknownTaggedFields) is { } confirmation)
+        if (request.UnknownTaggedFields is { } fields && ExtensionField.Find<FlushConfirmation>(ExtensionTags.FlushConfirmation, fields) is { } confirmation)
         {
-            context.Quotas?.Exempt();
-            _followers.OnFlushDelay(request.ReplicaState.ReplicaId, FlushDelay.In(request.UnknownTaggedFields));
-            _confirmations.Apply(request.ReplicaState.ReplicaId, request.ReplicaState.ReplicaEpoch, confirmation);
+            // A sender without the right expects no response either. Its fetches are refused, and say why.
+            if (isFollower)
+            {
+                Confirm(context, request, confirmation);
+            }
+
             return new ValueTask<FetchResponse?>(result: null);
         }
 
@@ -125,6 +128,13 @@ internal sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
         // A confirmation is bound to the broker epoch, which earlier versions lack.
         bool offers = isFollower && version >= FirstVersionWithReplicaState && FetchAheadOffer.IsIn(request.UnknownTaggedFields);
         return offers ? WithOfferAsync(polling) : polling;
+    }
+
+    private void Confirm(RequestContext context, FetchRequest request, FlushConfirmation confirmation)
+    {
+        context.Quotas?.Exempt();
+        _followers.OnFlushDelay(request.ReplicaState.ReplicaId, FlushDelay.In(request.UnknownTaggedFields));
+        _confirmations.Apply(request.ReplicaState.ReplicaId, request.ReplicaState.ReplicaEpoch, confirmation);
     }
 
     private static async ValueTask<FetchResponse?> WithOfferAsync(ValueTask<FetchResponse?> polling)
