@@ -20,4 +20,11 @@ internal static class EffectiveMinimum
     /// <param name="configured"><c>min.insync.replicas</c>, or null if nobody has set it.</param>
     /// <param name="factor">See <see cref="FactorOf(int, int)"/>.</param>
     public static int Of(int? configured, int factor) => Math.Min(configured ?? DefaultReplicas.MinInSyncOf(factor), factor);
+
+    /// <summary>
+    /// The minimum that a leader enforces while a replica outside the ISR may be eligible. Apache Kafka's controller limits a
+    /// configured value only to all <paramref name="replicas"/>, and relies on nothing being committed below that minimum.
+    /// </summary>
+    public static int BesideEligible(int? configured, int factor, int replicas) =>
+        Of(configured, configured is null ? factor : replicas);
 }

@@ -103,7 +103,7 @@ public sealed class ConfirmationTests
     {
         Assign(isr: [1], partitionEpoch: 2);
         Fetch(offset: 200, stored: 100);
-        Assert.Null(Propose(highWatermark: 200));
+        Assert.Empty(Propose(highWatermark: 200));
 
         Confirm(200);
 
@@ -117,7 +117,7 @@ public sealed class ConfirmationTests
         Assign(isr: [1], partitionEpoch: 2);
 
         Confirm(200);
-        Assert.Null(Propose(highWatermark: 200));
+        Assert.Empty(Propose(highWatermark: 200));
 
         Fetch(offset: 200, stored: 100);
         Assert.Equal([1, 2], Propose(highWatermark: 200));
@@ -130,11 +130,24 @@ public sealed class ConfirmationTests
         Fetch(offset: 200, stored: 100, standing: standing);
         _now += MaxLagMs;
         Fetch(offset: 200, stored: 100, standing: standing);
-        Assert.Null(Propose(highWatermark: 100));
+        Assert.Empty(Propose(highWatermark: 100));
 
         _now++;
 
         Assert.Equal([1], Propose(highWatermark: 100));
+    }
+
+    [Fact]
+    public void A_follower_whose_flush_hangs_stays_outside_the_isr_although_it_has_all_that_is_committed()
+    {
+        Fetch(offset: 200, stored: 100);
+        Assign(isr: [1], partitionEpoch: 2);
+
+        Fetch(offset: 200, stored: 100);
+        Assert.Empty(Propose(highWatermark: 100));
+
+        Confirm(200);
+        Assert.Equal([1, 2], Propose(highWatermark: 100));
     }
 
     [Fact]
@@ -146,7 +159,7 @@ public sealed class ConfirmationTests
             _leader.OnAppended(end);
             Fetch(offset: end - 10, stored: end - 40);
 
-            Assert.Null(Propose(highWatermark: end - 40));
+            Assert.Empty(Propose(highWatermark: end - 40));
         }
     }
 
@@ -165,8 +178,9 @@ public sealed class ConfirmationTests
     private void Confirm(long stored) =>
         _leader.OnConfirmation(new FollowerConfirmation(2, BrokerEpoch, Epoch, new StoredEnd(Run, stored)), _now);
 
-    private int[]? Propose(long highWatermark) =>
-        _leader.Propose(highWatermark, _now, MaxLagMs, ActiveEpochOf, selfEpoch: 10)?.Isr.Select(static member => member.Item1).ToArray();
+    /// <summary>Returns the members of the proposed ISR, or none if nothing has to change.</summary>
+    private int[] Propose(long highWatermark) =>
+        _leader.Propose(highWatermark, _now, MaxLagMs, ActiveEpochOf, selfEpoch: 10)?.Isr.Select(static member => member.Item1).ToArray() ?? [];
 
     private void Assign(int[] isr, int partitionEpoch)
     {

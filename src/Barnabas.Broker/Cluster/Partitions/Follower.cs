@@ -69,6 +69,9 @@ internal sealed class Follower(int brokerId, long caughtUpMs)
     /// <summary>When the follower last had everything that the leader had at that time.</summary>
     public long CaughtUpMs => End < _received ? _caughtUpMs : Math.Max(_caughtUpMs, RepeatedAtMs);
 
+    /// <summary>Whether it has fetched records since it left the ISR, and has yet to catch up with storing them. Its flush may hang.</summary>
+    public bool OwesFlush => End < _received && _caughtUpMs == Never;
+
     /// <summary>Whether it keeps asking for records that it has got. True ever more rarely while that lasts.</summary>
     public bool SeemsToRejectRecords => _sends >= SuspiciousSends && int.IsPow2(_sends);
 

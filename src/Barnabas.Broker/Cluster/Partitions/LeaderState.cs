@@ -54,6 +54,12 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
     /// <summary>Null if the leader waits for every follower until <c>replica.lag.time.max.ms</c> has passed.</summary>
     public SickFollowers? Sickness { get; init; }
 
+    /// <summary>
+    /// Whether the controller counts a replica outside the ISR as eligible to lead (KIP-966), or may do so: its response to a
+    /// smaller ISR does not say, and the metadata comes later.
+    /// </summary>
+    public bool MayHaveEligibleReplicas { get; private set; }
+
     public bool HasEnoughInSync => _isr.Length >= MinInSync;
 
     public IEnumerable<int> Followers => _followers.Select(static follower => follower.BrokerId);
@@ -101,6 +107,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
         }
 
         Preferred = partition.Replicas is [var first, ..] ? first : brokerId;
+        MayHaveEligibleReplicas = !partition.EligibleLeaderReplicas.IsEmpty;
         _isBeingRemoved = partition.RemovingReplicas.Contains(brokerId);
         _awaitsRemoval = !_dismissed.IsEmpty && !partition.RemovingReplicas.IsEmpty;
         if (partition.PartitionEpoch > _partitionEpoch)
@@ -278,6 +285,7 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
             case ErrorCode.None:
                 if (partitionEpoch >= _partitionEpoch)
                 {
+                    MayHaveEligibleReplicas |= _isr.Except(isr).Any();
                     _partitionEpoch = partitionEpoch;
                     Confirm(isr);
                 }
@@ -334,7 +342,8 @@ internal sealed class LeaderState(int brokerId, int leaderEpoch, long epochStart
 
         foreach (var follower in _followers)
         {
-            if (!_isr.Contains(follower.BrokerId) && follower.End >= Math.Max(highWatermark, epochStart) && IsEligible(follower, activeEpochOf))
+            bool hasCommitted = follower.End >= Math.Max(highWatermark, epochStart);
+            if (!_isr.Contains(follower.BrokerId) && hasCommitted && !follower.OwesFlush && IsEligible(follower, activeEpochOf))
             {
                 next = next.Add(follower.BrokerId);
             }

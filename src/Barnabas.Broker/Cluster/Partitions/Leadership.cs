@@ -28,6 +28,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
     private volatile bool _isAtMinInSync;
     private volatile bool _hasFollowers;
     private int _factor;
+    private int _replicas;
     private int? _minInSync = 1;
     private long _highWatermark;
 
@@ -104,6 +105,7 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         Change(before =>
         {
             _factor = EffectiveMinimum.FactorOf(registration);
+            _replicas = registration.Replicas.Length;
             _leadsSince = before is null ? registration.LeaderEpoch : _leadsSince;
             if (isNew)
             {
@@ -455,7 +457,9 @@ internal sealed class Leadership(Partition partition, ReplicationContext context
         }
 
         RequestCheckIfUnsettled(leading);
-        leading.MinInSync = EffectiveMinimum.Of(_minInSync, _factor);
+        leading.MinInSync = leading.MayHaveEligibleReplicas
+            ? EffectiveMinimum.BesideEligible(_minInSync, _factor, _replicas)
+            : EffectiveMinimum.Of(_minInSync, _factor);
         effects.ServesWithoutInherited = _hasEnoughInSync && !leading.HasEnoughInSync && MayHideRecords;
         _hasEnoughInSync = leading.HasEnoughInSync;
         _hasFollowers = leading.IsReplicated;
