@@ -31,11 +31,21 @@ public sealed class SyncSpeedTests
         Assert.True(_speed.IsQuick);
     }
 
-    private void Sync(int times, double ms)
+    [Fact]
+    public void Large_syncs_make_no_disk_slow()
+    {
+        Sync(times: 1, ms: 0.2);
+
+        Sync(times: 100, ms: 5, bytes: 1 << 20);
+
+        Assert.True(_speed.IsQuick);
+    }
+
+    private void Sync(int times, double ms, int bytes = 4096)
     {
         for (int i = 0; i < times; i++)
         {
-            _speed.OnSync(TimeSpan.FromMilliseconds(ms));
+            _speed.OnSync(TimeSpan.FromMilliseconds(ms), bytes);
         }
     }
 }

@@ -19,6 +19,7 @@ internal sealed class Journal
     private readonly DiskThreads _threads;
     private readonly JournalFiles _files;
     private readonly WritePace _pace;
+    private readonly SyncSpeed _speed;
     private readonly Action _run;
 
     /// <summary>Guards the two queues, the overlap and <see cref="_isWriting"/>.</summary>
@@ -51,6 +52,7 @@ internal sealed class Journal
         _threads = threads.Rounds;
         _files = new JournalFiles(directory, syncer, threads, raiseGuard, context);
         _pace = context.Watch.Of(directory).FlushPace;
+        _speed = context.Watch.Of(directory).Speed;
         _overlap = new RoundOverlap(_options.MinOverlap);
         _run = Run;
     }
@@ -217,6 +219,7 @@ internal sealed class Journal
 
         if (file is not null && !buffer.IsEmpty)
         {
+            round.Bytes = buffer.Size;
             round.Handle = file.Write(buffer);
             round.End = file.UsedBytes;
             buffer.Clear();
@@ -244,6 +247,7 @@ internal sealed class Journal
         {
             round.File!.Sync(handle);
             round.SyncTime = _context.Time.GetElapsedTime(began);
+            _speed.OnSync(round.SyncTime.Value, round.Bytes);
         }
         finally
         {
@@ -358,6 +362,8 @@ internal sealed class Journal
 
         /// <summary>Null if nothing was written.</summary>
         public IDiskFile? Handle { get; set; }
+
+        public int Bytes { get; set; }
 
         /// <summary>The position in the file after this round.</summary>
         public int End { get; set; }

@@ -44,6 +44,7 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
     /// <summary>The times of the syncs of files and directories that have returned.</summary>
     public DurationTotals Syncs { get; } = new();
 
+    /// <summary>Judged by the rounds of the journal.</summary>
     public SyncSpeed Speed { get; } = new();
 
     /// <summary>The times from asking for a log's flush until the flush was done.</summary>
@@ -85,7 +86,7 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
     }
 
     /// <summary>Watches and times a sync until the result is disposed.</summary>
-    public SyncScope BeginSync(string path) => new(Begin(DiskCall.Sync, path), this, time);
+    public SyncScope BeginSync(string path) => new(Begin(DiskCall.Sync, path), Syncs, time);
 
     /// <summary>Called once for each shared flush of a log. Takes no lock and allocates nothing.</summary>
     /// <param name="wait">The time from the first request for the flush until the flush was done.</param>
@@ -180,15 +181,13 @@ internal sealed class DiskActivity(string directory, TimeProvider time)
         public void Dispose() => activity?.End(index);
     }
 
-    public readonly struct SyncScope(Scope call, DiskActivity disk, TimeProvider time) : IDisposable
+    public readonly struct SyncScope(Scope call, DurationTotals syncs, TimeProvider time) : IDisposable
     {
         private readonly long _began = time.GetTimestamp();
 
         public void Dispose()
         {
-            TimeSpan duration = time.GetElapsedTime(_began);
-            disk.Syncs.Add(duration);
-            disk.Speed.OnSync(duration);
+            syncs.Add(time.GetElapsedTime(_began));
             call.Dispose();
         }
     }
