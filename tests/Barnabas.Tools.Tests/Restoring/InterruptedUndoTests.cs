@@ -52,6 +52,9 @@ public sealed class InterruptedUndoTests
         await site.DeleteOrdersAsync();
         await WriteLargeAsync(keys[7..]);
         await using var killed = await FrozenUndo.StartAsync(site, "orders", FrozenUndo.MostlyCopied);
+
+        // The frozen run may have a round in flight.
+        await Wait.UntilAsync(async () => await site.EndAsync(Orders) >= 8);
         Assert.InRange(await site.EndAsync(Orders), 8, 13);
         if (hasMarkOfEarlierRelease)
         {
@@ -64,7 +67,7 @@ public sealed class InterruptedUndoTests
 
         Assert.Equal(keys.Select(static (key, offset) => ((long)offset, key)), await site.ReadAsync(Orders));
 
-        // The copy is written in steps of 8 MiB.
+        // The copy is written in rounds of 4 MiB.
         async Task WriteLargeAsync(string[] some)
         {
             await using var producer = site.Kafka.CreateProducer<string, string>();
