@@ -8,13 +8,13 @@ internal interface IJournaledLog
 
     /// <summary>
     /// Adds the bytes that are neither durable nor in a running round to a round for a file. Returns null if the log needs
-    /// its own syncs.
+    /// its own syncs, or would hold up the round.
     /// </summary>
     JournalCopy? CopyTo(JournalRound round, JournalFile file);
 
     /// <summary>
-    /// Called when the round is durable. Returns false if the log has been cut or has failed meanwhile, or if the bytes
-    /// before the copy have not become durable.
+    /// Called when the round is durable. Returns false if the log has been cut or has failed meanwhile, if the bytes
+    /// before the copy have not become durable, or if the log would hold up the round.
     /// </summary>
     bool TryAdvance(JournalCopy copy);
 

@@ -1,5 +1,6 @@
 using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Disk;
+using Barnabas.Storage.Disk.Watching;
 using Barnabas.Storage.Journaling;
 using Barnabas.Storage.Segments;
 
@@ -15,6 +16,7 @@ internal sealed class JournaledLog : IJournaledLog
     private readonly LogState _state;
     private readonly LogFlusher _flusher;
     private readonly Journal _journal;
+    private readonly DiskActivity _activity;
 
     /// <summary>How far the log is durable, in its segment or in the journal. Changed under the append lock.</summary>
     private volatile JournalMark? _durable;
@@ -39,6 +41,7 @@ internal sealed class JournaledLog : IJournaledLog
         _state = state;
         _flusher = flusher;
         _journal = journal;
+        _activity = state.Context.Watch.Of(state.Directory);
         _directory = state.Directory;
         if (loadedNote != Guid.Empty)
         {
@@ -123,7 +126,12 @@ internal sealed class JournaledLog : IJournaledLog
         JournalMark mark;
         int from;
         Guid id;
-        lock (_state.AppendLock)
+        if (!TryEnterAppendLock())
+        {
+            return null;
+        }
+
+        try
         {
             mark = _state.Mark();
             if (!_hasNote || _durable?.IsContinuedBy(mark) != true || !_state.IsWritable
@@ -145,6 +153,10 @@ internal sealed class JournaledLog : IJournaledLog
                 file.OnEntry(id, this);
             }
         }
+        finally
+        {
+            _state.AppendLock.Exit();
+        }
 
         if (mark.Bytes > from && !TryCopy(mark.Segment.Log, id, from, mark.Bytes - from, round))
         {
@@ -157,7 +169,12 @@ internal sealed class JournaledLog : IJournaledLog
 
     public bool TryAdvance(JournalCopy copy)
     {
-        lock (_state.AppendLock)
+        if (!TryEnterAppendLock())
+        {
+            return false;
+        }
+
+        try
         {
             if (_state.Truncations != copy.To.Truncations || _state.IsFailed)
             {
@@ -177,6 +194,10 @@ internal sealed class JournaledLog : IJournaledLog
 
             _state.JournaledEnd = copy.To.End;
             return true;
+        }
+        finally
+        {
+            _state.AppendLock.Exit();
         }
     }
 
@@ -213,6 +234,26 @@ internal sealed class JournaledLog : IJournaledLog
             // If this fails, the next call or the next start removes the notes.
             _state.Change(() => _state.Notes.Remove(note => note.Kind == NoteKind.Released && !_journal.HasEntriesOf(note.Id)));
         }
+    }
+
+    /// <summary>
+    /// Returns false if the log is busy while the disk's appends are slow. A round would otherwise wait for an append to
+    /// each of its logs in turn, and so would all other flushes of the directory.
+    /// </summary>
+    private bool TryEnterAppendLock()
+    {
+        if (_state.AppendLock.TryEnter())
+        {
+            return true;
+        }
+
+        if (_activity.Pace.IsSlow || _activity.CopyPace.IsSlow)
+        {
+            return false;
+        }
+
+        _state.AppendLock.Enter();
+        return true;
     }
 
     private int CopiedBytes(JournalMark durable) =>

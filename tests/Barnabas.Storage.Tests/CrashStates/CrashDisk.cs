@@ -19,6 +19,8 @@ internal sealed class CrashDisk(DiskState state) : InodeDisk([.. state.Inodes])
     /// <summary>Called with the path before a file is synced. Meanwhile, other threads could do anything.</summary>
     public Action<string>? BeforeSync { get; set; }
 
+    public Action? BeforeWrite { get; set; }
+
     /// <summary>Whether the process was killed, so that nothing reaches the disk any more.</summary>
     public bool IsCutOff { get; private set; }
 
@@ -45,6 +47,7 @@ internal sealed class CrashDisk(DiskState state) : InodeDisk([.. state.Inodes])
 
     protected override void Write(int file, string path, ReadOnlySpan<byte> bytes, int position)
     {
+        BeforeWrite?.Invoke();
         IOException? failure = FailureOf(new Step(StepKind.Write, path, NeedsSpace: position + bytes.Length > FileOf(file).Bytes.Length));
         ReadOnlySpan<byte> written = failure is null ? bytes : bytes[..(bytes.Length / 2)];
         if (!IsCutOff && !written.IsEmpty)
