@@ -4,6 +4,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
 using Barnabas.Testing.Fakes;
@@ -94,6 +95,31 @@ public sealed class RackTests
         await producer.SendAsync(new("orders", "", "second"));
 
         Assert.Equal("second", Assert.Single(await consumer.PollAsync(TimeSpan.FromSeconds(60))).Value);
+    }
+
+    /// <summary>A client without leader epochs stays with a former leader until a fetch fails.</summary>
+    [Fact]
+    public async Task Follower_that_is_out_of_the_isr_refuses_a_consumer_without_a_rack()
+    {
+        await using var kafka = await KafkaCluster.StartAsync(TwoRacks with
+        {
+            Configuration = new Dictionary<string, string> { ["replica.lag.time.max.ms"] = "3000" },
+        });
+        (await kafka.Admin.CreateTopicsAsync([new NewTopic("orders") { Assignments = [[1, 2, 3]] }])).EnsureSuccess();
+        await using var producer = kafka.CreateProducer<string, string>();
+        await producer.SendAsync(new("orders", "", "first"));
+        var replicas = kafka.Node(2).Broker.Partitions;
+        replicas.FindReplica("orders", 0, out var follower);
+        follower!.Log.Follow(leaderEpoch: int.MaxValue);
+        await producer.SendAsync(new("orders", "", "second"));
+        await Wait.UntilAsync(() => Task.FromResult(follower.IsFallingBehind));
+
+        var asked = new FetchedPartition(FetchKey.ByName("orders", 0)) { FetchOffset = 1, MaxBytes = 1000 };
+        var limits = new FetchLimits(1000, 1, default, AtLeastOneBatch: true, ReplicaId: -1) { MayReadFollowers = true };
+        var results = new FetchReader(replicas).Read([asked], limits, out _);
+        FetchReader.ReleaseRecords(results);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, results[0].Result.Error);
     }
 
     /// <summary>The ISR cannot spare the follower, so the leader sends each consumer of that rack straight back.</summary>

@@ -34,8 +34,10 @@ internal static class PartitionReading
             return Redirect(partition, partition.Role.LeaderId);
         }
 
-        // A withdrawn follower does not copy, so it would answer "nothing new" until the consumer happens to refresh its metadata.
-        if (!partition.Role.IsLeader && partition.IsWithdrawn && limits.ReplicaId != DebuggingConsumer)
+        // A consumer without a rack takes this follower for the leader. It would get records late or never, until it happens
+        // to refresh its metadata.
+        if (!partition.Role.IsLeader && limits.ReplicaId != DebuggingConsumer
+            && (partition.IsWithdrawn || (partition.IsFallingBehind && !HasMoreFor(partition, asked, limits))))
         {
             return FetchPartitionResult.Failed(ErrorCode.NotLeaderOrFollower);
         }
