@@ -47,6 +47,9 @@ public sealed class ReplicatedTopicTests : IAsyncLifetime
 
         foreach (int broker in (int[])[1, 2])
         {
+            // A follower serves consumers only while it is in the ISR.
+            var partitions = _kafka.Node(broker).Broker.Partitions;
+            await Wait.UntilAsync(() => Task.FromResult(partitions.FindTopic(Orders.Topic, Guid.Empty)?.Find(0) is { Repair.IsOutOfSync: false }));
             await Wait.UntilAsync(async () => await ReadAsync(broker) is [.., "afterwards"]);
             Assert.Equal(expected, await ReadAsync(broker));
         }
