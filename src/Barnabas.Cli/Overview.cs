@@ -49,6 +49,7 @@ internal static class Overview
 
         More about records and groups
           redrive                    put dead letters back for another try
+          jobs                       list or give up jobs that keep failing
           get-offsets                show start and end offsets, or those at a time
           delete-records             delete the records before an offset
           transactions               show transactions, and abort hanging ones

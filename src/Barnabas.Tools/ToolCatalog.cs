@@ -9,6 +9,7 @@ using Barnabas.Tools.Explaining;
 using Barnabas.Tools.Features;
 using Barnabas.Tools.Groups;
 using Barnabas.Tools.Groups.Shares;
+using Barnabas.Tools.Jobs;
 using Barnabas.Tools.LogDirs;
 using Barnabas.Tools.Measuring;
 using Barnabas.Tools.MetadataShell;
@@ -76,6 +77,7 @@ internal static class ToolCatalog
         "drain",
         "can-stop",
         "redrive",
+        "jobs",
         "schemas",
         "produce",
         "consume",
@@ -128,6 +130,7 @@ internal static class ToolCatalog
         "drain" => new DrainTool(),
         "can-stop" => new CanStopTool(),
         "redrive" => new RedriveTool(),
+        "jobs" => new JobsTool(),
         "schemas" => new SchemasTool(),
         "produce" => new ProduceTool(),
         "consume" => new ConsumeTool(),

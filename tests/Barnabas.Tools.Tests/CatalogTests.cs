@@ -8,7 +8,7 @@ public sealed class CatalogTests
     /// <summary>Those that Apache Kafka has not.</summary>
     internal static readonly string[] OnlyOurs =
     [
-        "produce", "consume", "profile", "top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "restore",
+        "produce", "consume", "profile", "top", "why", "balance", "drain", "can-stop", "redrive", "jobs", "schemas", "restore",
         "undo", "revert", "mirror", "kubernetes", "console", "completion", "rules", "apply", "export", "usage",
     ];
 

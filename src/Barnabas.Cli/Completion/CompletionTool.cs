@@ -11,7 +11,7 @@ internal sealed class CompletionTool : Tool
     private static readonly string[] WithoutScript =
     [
         "produce", "consume", "profile", "top", "why", "balance", "drain", "can-stop", "redrive", "schemas", "undo", "revert", "rules",
-        "apply", "export", "usage", "completion",
+        "apply", "export", "usage", "jobs", "completion",
     ];
 
     internal override string Name => "completion";

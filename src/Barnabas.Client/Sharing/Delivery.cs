@@ -48,7 +48,7 @@ public sealed class Delivery<TKey, TValue>
     /// <exception cref="InvalidOperationException">The delivery is already settled.</exception>
     public void Accept() => _loop.Settle(_lock, AcknowledgeType.Accept);
 
-    /// <summary>Gives the record back for another attempt, up to the group's <c>share.delivery.count.limit</c>. Does not wait for the broker.</summary>
+    /// <summary>Gives the record back for another attempt after the group's back-off, unless the group has set a limit. Does not wait for the broker.</summary>
     /// <inheritdoc cref="Accept" path="/exception"/>
     public void Release() => _loop.Settle(_lock, AcknowledgeType.Release);
 

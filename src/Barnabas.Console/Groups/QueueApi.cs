@@ -32,6 +32,7 @@ internal static class QueueApi
                     ["inFlight"] = partitions.Sum(static queue => queue.Acquired),
                     ["deadLetters"] = partitions.Sum(static queue => queue.DeadLetters + queue.Archiving),
                     ["isHeldUp"] = partitions.Any(static queue => queue.IsFull),
+                    ["isFailing"] = partitions.Any(static queue => queue.Failing > 0),
                     ["hasProblem"] = partitions.Any(static queue => queue.DeadLetterProblem is not null),
                 },
         };
@@ -92,6 +93,7 @@ internal static class QueueApi
                     ["deadLetters"] = live is null && share.Members.IsEmpty ? null : status?.DeadLetters + status?.Archiving,
                     ["isHeldUp"] = status is { IsFull: true },
                     ["oldest"] = live is null ? null : QueueEvents.Head(live, share),
+                    ["failing"] = live is null ? null : QueueEvents.Failing(live),
                     ["problem"] = live is null ? null : QueueEvents.Problem(live),
                 },
         };

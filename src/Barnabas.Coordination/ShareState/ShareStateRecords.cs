@@ -74,21 +74,16 @@ internal static class ShareStateRecords
             value.StartOffset),
     };
 
-    /// <summary>In an update, -1 means that the start offset or the leader epoch stays the same.</summary>
-    public static ShareSnapshot Apply(ShareSnapshot state, ShareUpdateValue update)
+    /// <summary>Applies all but the batches. In an update, -1 means that the start offset or the leader epoch stays the same.</summary>
+    public static ShareSnapshot Apply(ShareSnapshot state, ShareUpdateValue update) => state with
     {
-        long startOffset = update.StartOffset == -1 ? state.StartOffset : update.StartOffset;
-        return state with
-        {
-            LeaderEpoch = update.LeaderEpoch == -1 ? state.LeaderEpoch : update.LeaderEpoch,
-            StartOffset = startOffset,
-            DeliveryCompleteCount = update.DeliveryCompleteCount,
-            Batches = StateBatches.Merge(
-                state.Batches,
-                [.. update.StateBatches.Select(static batch => new StateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount))],
-                startOffset),
-        };
-    }
+        LeaderEpoch = update.LeaderEpoch == -1 ? state.LeaderEpoch : update.LeaderEpoch,
+        StartOffset = update.StartOffset == -1 ? state.StartOffset : update.StartOffset,
+        DeliveryCompleteCount = update.DeliveryCompleteCount,
+    };
+
+    public static IEnumerable<StateBatch> BatchesOf(ShareUpdateValue update) =>
+        update.StateBatches.Select(static batch => new StateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount));
 
     private static ShareSnapshotKey SnapshotKey(SharePartitionKey key) => new() { GroupId = key.GroupId, TopicId = key.TopicId, Partition = key.Partition };
 }

@@ -71,7 +71,7 @@ internal sealed class ShareStateShard : ICoordinatorShard
 
     private ShareStateResult Initialize(Decision decision, SharePartitionKey key, int stateEpoch, long startOffset)
     {
-        var state = _table.Entries.GetValueOrDefault(key)?.State;
+        var state = _table.Entries.GetValueOrDefault(key)?.Summary;
         var refusal = stateEpoch < 0 ? NegativeStateEpoch
             : stateEpoch < state?.StateEpoch ? ShareStateResult.Of(ErrorCode.FencedStateEpoch)
             : Unknown(decision, key);
@@ -125,7 +125,7 @@ internal sealed class ShareStateShard : ICoordinatorShard
             : write.StateEpoch < 0 ? NegativeStateEpoch
             : entry is null ? new(ErrorCode.InvalidRequest, "Write operation on uninitialized share partition not allowed.")
             : write.LeaderEpoch < entry.HighestLeaderEpoch ? ShareStateResult.Of(ErrorCode.FencedLeaderEpoch)
-            : write.StateEpoch < entry.State.StateEpoch ? ShareStateResult.Of(ErrorCode.FencedStateEpoch)
+            : write.StateEpoch < entry.Summary.StateEpoch ? ShareStateResult.Of(ErrorCode.FencedStateEpoch)
             : Unknown(decision, key);
         if (refusal is not null)
         {
@@ -133,7 +133,7 @@ internal sealed class ShareStateShard : ICoordinatorShard
         }
 
         // Kafka's leaders send concurrent writes, which can arrive in any order. The count belongs to the highest start offset.
-        var state = entry!.State;
+        var state = entry!.Summary;
         int completed = write.StartOffset > state.StartOffset ? write.DeliveryCompleteCount
             : write.StartOffset == state.StartOffset ? Math.Max(write.DeliveryCompleteCount, state.DeliveryCompleteCount)
             : state.DeliveryCompleteCount;
@@ -143,7 +143,7 @@ internal sealed class ShareStateShard : ICoordinatorShard
         return ShareStateResult.Success;
     }
 
-    private ShareStateResult Summarize(SharePartitionKey key) => _table.Entries.GetValueOrDefault(key)?.State is not { } state
+    private ShareStateResult Summarize(SharePartitionKey key) => _table.Entries.GetValueOrDefault(key)?.Summary is not { } state
         ? ShareStateResult.Success
         : new(ErrorCode.None)
         {
@@ -171,6 +171,6 @@ internal sealed class ShareStateShard : ICoordinatorShard
                 SnapshotEpoch = next.SnapshotEpoch + 1,
                 CreatedMs = decision.NowMs,
                 WrittenMs = decision.NowMs,
-                Batches = StateBatches.Merge(next.Batches, changes, next.StartOffset),
+                Batches = StateBatches.Merge(entry.State.Batches, changes, next.StartOffset),
             }));
 }

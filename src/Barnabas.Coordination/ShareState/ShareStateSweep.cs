@@ -130,5 +130,5 @@ internal sealed class ShareStateSweep(ShareStateTable table, ShareStateSettings 
     /// </summary>
     private bool IsCold(ShareStateTable.Entry entry, long nowMs) =>
         entry.SnapshotOffset < _outdatedBelow
-        || (entry.SnapshotOffset < table.LastChangeOffset && Math.Abs(nowMs - entry.State.WrittenMs) >= settings.ColdSnapshotIntervalMs);
+        || (entry.SnapshotOffset < table.LastChangeOffset && Math.Abs(nowMs - entry.Summary.WrittenMs) >= settings.ColdSnapshotIntervalMs);
 }

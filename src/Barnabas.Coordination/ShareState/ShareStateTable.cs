@@ -35,7 +35,7 @@ internal sealed class ShareStateTable
         {
             case (ShareSnapshotKey key, ShareSnapshotValue value):
                 var replaced = Open(new(key.GroupId, key.TopicId, key.Partition), offset);
-                (replaced.State, replaced.SnapshotOffset, replaced.Updates) = (ShareStateRecords.Read(value), offset, 0);
+                replaced.Replace(ShareStateRecords.Read(value), offset);
                 replaced.HighestLeaderEpoch = Math.Max(replaced.HighestLeaderEpoch, value.LeaderEpoch);
                 break;
             case (ShareSnapshotKey key, null):
@@ -44,7 +44,7 @@ internal sealed class ShareStateTable
             case (ShareUpdateKey key, ShareUpdateValue value):
                 // If pruning has removed the update's snapshot, a newer snapshot or a tombstone follows.
                 var updated = Open(new(key.GroupId, key.TopicId, key.Partition), offset);
-                (updated.State, updated.Updates) = (ShareStateRecords.Apply(updated.State, value), updated.Updates + 1);
+                updated.Apply(value);
                 updated.HighestLeaderEpoch = Math.Max(updated.HighestLeaderEpoch, value.LeaderEpoch);
                 break;
         }
@@ -55,14 +55,35 @@ internal sealed class ShareStateTable
 
     internal sealed class Entry
     {
-        public ShareSnapshot State { get; set; } = new();
+        private StoredBatches _batches = new([], -1);
+
+        /// <summary>The state without its batches.</summary>
+        public ShareSnapshot Summary { get; private set; } = new();
+
+        /// <summary>The whole state, which takes time for each of its batches.</summary>
+        public ShareSnapshot State => Summary with { Batches = _batches.Merge() };
 
         public long SnapshotOffset { get; set; }
 
         /// <summary>The number of updates since the snapshot.</summary>
-        public int Updates { get; set; }
+        public int Updates { get; private set; }
 
         /// <summary>Initializing again resets the recorded leader epoch to 0, but earlier leaders stay fenced.</summary>
         public int HighestLeaderEpoch { get; set; }
+
+        public void Replace(ShareSnapshot state, long offset)
+        {
+            Summary = state with { Batches = [] };
+            _batches = new StoredBatches(state.Batches, state.StartOffset);
+            SnapshotOffset = offset;
+            Updates = 0;
+        }
+
+        public void Apply(ShareUpdateValue update)
+        {
+            Summary = ShareStateRecords.Apply(Summary, update);
+            _batches.Add(ShareStateRecords.BatchesOf(update), Summary.StartOffset);
+            Updates++;
+        }
     }
 }

@@ -10,12 +10,20 @@ namespace Barnabas.Coordination.Sharing;
 internal readonly record struct DeliveryPlan(long First, long Last, short? ThrottledCount)
 {
     /// <summary>Chooses up to <paramref name="maxRecords"/> records from <paramref name="from"/> up to, but not including, <paramref name="end"/>.</summary>
-    public static DeliveryPlan? Choose(RecordRanges ranges, SharePartitionSettings settings, long from, long end, long maxRecords)
+    /// <param name="ranges">The ranges that have such offsets, in ascending order.</param>
+    /// <param name="settings">The group's settings.</param>
+    /// <param name="from">The first offset to consider.</param>
+    /// <param name="end">The offset after the last one.</param>
+    /// <param name="maxRecords">How many records may be locked.</param>
+    /// <param name="minThrottled">How many records a throttled delivery may have in any case.</param>
+    /// <param name="nowMs">The time.</param>
+    public static DeliveryPlan? Choose(
+        ReadOnlySpan<RecordRange> ranges, SharePartitionSettings settings, long from, long end, long maxRecords, int minThrottled, long nowMs)
     {
         DeliveryPlan? plan = null;
-        foreach (ref readonly var range in ranges.Overlapping(from, end - 1))
+        foreach (ref readonly var range in ranges)
         {
-            if (!range.IsDeliverable)
+            if (!range.IsDeliverable(nowMs))
             {
                 continue;
             }
@@ -28,8 +36,8 @@ internal readonly record struct DeliveryPlan(long First, long Last, short? Throt
             long first = Math.Max(range.First, from);
             if (plan is null && IsThrottled(range, settings))
             {
-                bool isLastDelivery = range.DeliveryCount >= settings.DeliveryLimit - 1;
-                maxRecords = Math.Min(maxRecords, isLastDelivery ? 1 : Math.Max(range.DeliverySize / 2, 1));
+                bool travelsAlone = range.DeliveryCount >= settings.DeliveryLimit - 1;
+                maxRecords = Math.Min(maxRecords, Math.Max(travelsAlone ? 1 : range.DeliverySize / 2, minThrottled));
                 plan = new(first, first, range.DeliveryCount);
             }
 
@@ -38,8 +46,7 @@ internal readonly record struct DeliveryPlan(long First, long Last, short? Throt
             maxRecords -= taken;
         }
 
-        long fresh = Math.Min(maxRecords, Math.Min(end - ranges.End, settings.MaxInFlight - (ranges.End - ranges.Start)));
-        return fresh > 0 && plan?.ThrottledCount is null ? new(plan?.First ?? ranges.End, ranges.End + fresh - 1, null) : plan;
+        return plan;
     }
 
     /// <summary>Whether deliverable records may be part of this delivery.</summary>

@@ -5,6 +5,5 @@ internal readonly record struct GivenUp(long First, long Last, GiveUpReason Reas
 {
     public long Count => Last - First + 1;
 
-    public static GivenUp Of(in RecordRange range) =>
-        new(range.First, range.Last, range.IsRejected ? GiveUpReason.Rejected : GiveUpReason.DeliveryLimit);
+    public static GivenUp Of(in RecordRange range) => new(range.First, range.Last, range.Reason);
 }

@@ -6,13 +6,9 @@ namespace Barnabas.Coordination.Sharing;
 internal sealed class LockHolder(string memberId)
 {
     private volatile bool _isPaused;
-    private volatile bool _writesDeadLetters;
 
     public string MemberId => memberId;
 
     /// <summary>Whether the member has said that it waits for the end of an outage. Set by the session's requests.</summary>
     public bool IsPaused { get => _isPaused; set => _isPaused = value; }
-
-    /// <summary>Whether the member has said that it writes its own dead letters. Set by the session's requests.</summary>
-    public bool WritesDeadLetters { get => _writesDeadLetters; set => _writesDeadLetters = value; }
 }

@@ -4,7 +4,8 @@ namespace Barnabas.Coordination.Sharing;
 
 /// <summary>
 /// The records from a share partition's start offset to its end offset, as a sorted list of ranges without holes. A change splits the ranges at its
-/// boundaries, edits them in place, and calls <see cref="Compact"/>; each step is one pass. Not thread-safe.
+/// boundaries, edits them in place, and calls <see cref="Compact"/>; each step is one pass. Records that wait for another delivery are kept in
+/// <see cref="WaitingRecords"/>, and look settled here, so that the list is only as long as the work in flight. Not thread-safe.
 /// </summary>
 internal sealed class RecordRanges(long start)
 {
@@ -12,6 +13,8 @@ internal sealed class RecordRanges(long start)
     private const int KeptCapacity = 64;
 
     private readonly List<RecordRange> _ranges = [];
+
+    public WaitingRecords Waiting { get; } = new();
 
     /// <summary>Every record below this offset is settled.</summary>
     public long Start { get; private set; } = start;
@@ -25,6 +28,50 @@ internal sealed class RecordRanges(long start)
     /// <summary>Returns the ranges that have an offset between two offsets, both included.</summary>
     public Span<RecordRange> Overlapping(long first, long last) =>
         first > last ? [] : All[IndexOf(first)..Math.Min(IndexOf(last) + 1, last < Start ? 0 : _ranges.Count)];
+
+    /// <summary>Adds the ranges that have an offset between two offsets to a list, with the waiting records in their places.</summary>
+    public void CopyTo(List<RecordRange> copy, long first, long last)
+    {
+        foreach (var range in Overlapping(first, last))
+        {
+            long next = range.First;
+            if (range.IsSettled && Waiting.Count > 0)
+            {
+                foreach (var waiting in Waiting.Overlapping(Math.Max(first, range.First), Math.Min(last, range.Last)))
+                {
+                    if (waiting.First > next)
+                    {
+                        copy.Add(RecordRange.Settled(next, waiting.First - 1));
+                    }
+
+                    copy.Add(waiting);
+                    next = waiting.Last + 1;
+                }
+            }
+
+            if (next <= range.Last)
+            {
+                copy.Add(range with { First = next });
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns ranges that cover exactly these offsets, as far as they are above the start offset. Offsets that are new
+    /// are available, and waiting records are in the list until it is compacted.
+    /// </summary>
+    public Span<RecordRange> Cover(long first, long last)
+    {
+        Append(new RecordRange(End, last, RecordState.Available));
+        while (Waiting.TakeFirst(first, last) is { } waiting)
+        {
+            SplitAt(waiting.First, waiting.Last + 1);
+            All[IndexOf(waiting.First)] = waiting;
+        }
+
+        SplitAt(first, last + 1);
+        return Overlapping(first, last);
+    }
 
     /// <summary>Adds a range, unless it is empty. It must begin at <see cref="End"/>.</summary>
     public void Append(in RecordRange range)
@@ -62,16 +109,28 @@ internal sealed class RecordRanges(long start)
         _ranges.RemoveRange(from + 1, to - from);
     }
 
-    /// <summary>Merges neighbours that are alike, and moves the start offset over settled records.</summary>
+    /// <summary>Takes waiting records out, merges neighbours that are alike, and moves the start offset over settled records.</summary>
     public void Compact()
     {
         var ranges = All;
         int count = 0;
-        foreach (ref readonly var range in ranges)
+        long firstWaiting = Waiting.First;
+        foreach (ref var range in ranges)
         {
+            if (range.IsWaiting)
+            {
+                Waiting.Add(range);
+                firstWaiting = Math.Min(firstWaiting, range.First);
+                range = RecordRange.Settled(range.First, range.Last);
+            }
+
             if (count == 0 && range.IsSettled)
             {
-                Start = range.Last + 1;
+                Start = Math.Min(range.Last + 1, firstWaiting);
+                if (Start <= range.Last)
+                {
+                    ranges[count++] = range with { First = Start };
+                }
             }
             else if (count > 0 && ranges[count - 1].IsLike(range))
             {

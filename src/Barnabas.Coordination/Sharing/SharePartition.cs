@@ -11,33 +11,39 @@ namespace Barnabas.Coordination.Sharing;
 internal sealed class SharePartition
 {
     /// <summary>
-    /// How far from the start offset a delivery is rounded up. Each record may need 20 bytes of stored state, and a
-    /// snapshot has to fit into one batch of 1 MB.
+    /// How many unsettled records a delivery is rounded up to. Each may need 40 bytes of stored state, with the settled
+    /// records next to it, and a snapshot has to fit into one batch of 1 MB.
     /// </summary>
     public const int MaxRoundedInFlight = 20_000;
 
+    /// <summary>The other half is for the largest <c>share.partition.max.record.locks</c>.</summary>
+    public const int MaxWaiting = MaxRoundedInFlight / 2;
+
+    /// <summary>A count stays here. It is stored in 16 bits, and other releases add to it without a check.</summary>
+    public const short MaxDeliveryCount = 30_000;
+
+    /// <summary>The ranges that a plan chooses from.</summary>
+    [ThreadStatic]
+    private static List<RecordRange>? _candidates;
+
     private readonly RecordRanges _ranges;
+    private readonly RetryPace _pace = new();
     private readonly SharePartitionInvariants? _invariants = Invariants.AreChecked ? new() : null;
-    private List<GivenUp>? _dropped;
+    private DroppedRecords _dropped;
+    private RangeSurvey _survey;
+    private long _nowMs;
     private long _logStart;
-    private long _firstDeliverable;
     private bool _hasQueuedChanges;
     private bool _isStartUnwritten;
 
     /// <summary>Continues from stored state. Offsets between its batches were in flight under an earlier leader, and are delivered again.</summary>
-    public SharePartition(long startOffset, IEnumerable<StateBatch> stored, SharePartitionSettings settings)
+    public SharePartition(long startOffset, IEnumerable<StateBatch> stored, SharePartitionSettings settings, long nowMs = 0)
     {
-        (_ranges, Settings) = (new(startOffset), settings);
+        (_ranges, Settings, _nowMs) = (new(startOffset), settings, nowMs);
         foreach (var batch in stored)
         {
             _ranges.Append(new(_ranges.End, batch.FirstOffset - 1, RecordState.Available));
-            var range = new RecordRange(_ranges.End, batch.LastOffset, RecordState.Available) { DeliveryCount = batch.DeliveryCount };
-            _ranges.Append((RecordState)batch.DeliveryState switch
-            {
-                RecordState.Acknowledged or RecordState.Archived => RecordRange.Settled(range.First, range.Last),
-                RecordState.Archiving => range with { State = RecordState.Archiving, IsRejected = batch.DeliveryCount < settings.DeliveryLimit },
-                _ => range with { DeliverySize = (int)Math.Min(range.Length, int.MaxValue) },
-            });
+            _ranges.Append(StoredRanges.Read(batch, _ranges.End, settings, nowMs));
         }
 
         Compact();
@@ -52,8 +58,14 @@ internal sealed class SharePartition
     /// <summary>No record from this offset on has been delivered, as far as this leader knows.</summary>
     public long EndOffset => _ranges.End;
 
-    /// <summary>Whether new records have to wait until the start offset moves.</summary>
-    public bool IsFull => EndOffset - StartOffset >= Settings.MaxInFlight;
+    /// <summary>The first record that has not ended its first delivery, or else the end offset.</summary>
+    public long WindowStart => _survey.WindowStart;
+
+    /// <summary>Whether new records have to wait for the record at <see cref="WindowStart"/>.</summary>
+    public bool IsWindowFull => EndOffset - WindowStart >= Settings.MaxInFlight;
+
+    /// <summary>Whether new records have to wait because too many have failed.</summary>
+    public bool IsCrowded => Failed >= Settings.MaxWaiting;
 
     /// <summary>When <see cref="Advance"/> has something to do, or <see cref="RecordRange.Never"/>.</summary>
     public long NextDueMs { get; private set; }
@@ -65,27 +77,52 @@ internal sealed class SharePartition
     public bool NeedsWrite => _hasQueuedChanges || _isStartUnwritten;
 
     /// <summary>The first records whose dead letters have to be written.</summary>
-    public RecordRange? NextDeadLetters { get; private set; }
+    public RecordRange? NextDeadLetters => _survey.NextDeadLetters;
 
     /// <summary>Whether nothing is locked, delayed or left to write, so that dropping this instance loses nothing.</summary>
     public bool IsIdle => !IsWriting && !NeedsWrite && NextDueMs == RecordRange.Never && NextDeadLetters is null;
 
-    public ReadOnlySpan<RecordRange> Ranges => _ranges.All;
+    /// <summary>How many records have failed and are not settled.</summary>
+    private long Failed => _ranges.Waiting.Count + _survey.Failed;
+
+    private long FreeLocks => Settings.MaxInFlight - _survey.Locked;
+
+    /// <summary>The offset after the last record that may have its first delivery.</summary>
+    private long WindowEnd => IsCrowded ? EndOffset : Math.Max(EndOffset, WindowStart + Settings.MaxInFlight);
+
+    /// <summary>Adds all ranges from the start offset to the end offset to a list. This takes time for each waiting record.</summary>
+    public List<RecordRange> CopyRangesTo(List<RecordRange> copy)
+    {
+        _ranges.CopyTo(copy, StartOffset, EndOffset - 1);
+        return copy;
+    }
 
     /// <summary>Whether there is a record to deliver, if the log can be read up to <paramref name="readableEnd"/>.</summary>
-    public bool CanDeliver(long readableEnd) => _firstDeliverable < readableEnd && (_firstDeliverable < EndOffset || !IsFull);
+    public bool CanDeliver(long readableEnd) => FreeLocks > 0 && (HasNew(readableEnd) || NextRetry(readableEnd) is not null);
 
     /// <summary>Returns the offsets to read from the log for the next delivery; null if there is nothing to deliver.</summary>
-    public DeliveryPlan? Plan(long readableEnd, int maxRecords, bool hasCompany = false) =>
-        Choose(_firstDeliverable, readableEnd, maxRecords, hasCompany);
+    public DeliveryPlan? Plan(long readableEnd, int maxRecords, bool hasCompany = false)
+    {
+        var plan = NextRetry(readableEnd) is { } retry && (_pace.GoesFirst(_nowMs) || !HasNew(readableEnd))
+            ? Choose(Math.Min(retry, _survey.FirstNew), readableEnd, maxRecords, hasCompany)
+            : null;
+        return plan ?? (HasNew(readableEnd) ? Choose(_survey.FirstNew, readableEnd, maxRecords, hasCompany) : null);
+    }
+
+    /// <summary>Lets new records pass a retry that cannot be read yet. Returns whether that changes the plan.</summary>
+    public bool PutOffRetry(long readableEnd)
+    {
+        if (NextRetry(readableEnd) is null || !_pace.GoesFirst(_nowMs) || !HasNew(readableEnd))
+        {
+            return false;
+        }
+
+        _pace.PutOff(_nowMs);
+        return true;
+    }
 
     /// <summary>Returns the records that were given up on without a dead letter since the last call, if any.</summary>
-    public List<GivenUp>? TakeDropped()
-    {
-        var dropped = _dropped;
-        _dropped = null;
-        return dropped;
-    }
+    public List<GivenUp>? TakeDropped() => _dropped.Take();
 
     /// <summary>Whether a member holds records that it has not acknowledged.</summary>
     public bool HasLocksOf(LockHolder holder)
@@ -110,11 +147,12 @@ internal sealed class SharePartition
     /// <param name="maxRecords">How many records the member wants.</param>
     /// <param name="roundsUp">Whether the last batch is acquired whole (<c>batch_optimized</c>), beyond that number and the in-flight limit.</param>
     /// <param name="nowMs">The time.</param>
-    /// <param name="hasCompany">Whether the response has other records, which rules out a last delivery.</param>
+    /// <param name="hasCompany">Whether the response has other records, which rules out a record that travels alone.</param>
     public List<Delivery> Acquire(
         LockHolder holder, long readFrom, ReadOnlySpan<LogBatch> batches, int maxRecords, bool roundsUp, long nowMs, bool hasCompany = false)
     {
         List<Delivery> deliveries = [];
+        _nowMs = Math.Max(_nowMs, nowMs);
         if (batches[0].First > readFrom)
         {
             // Compaction has left a hole, which may be far larger than a delivery.
@@ -126,7 +164,7 @@ internal sealed class SharePartition
             {
                 if (batch.First <= plan.Last && batch.Last > plan.Last && (batch.IsAborted || (roundsUp && plan.ThrottledCount is null)))
                 {
-                    long bound = batch.IsAborted ? batch.Last : StartOffset + MaxRoundedInFlight - 1;
+                    long bound = batch.IsAborted ? batch.Last : WindowStart + MaxRoundedInFlight - Failed - 1;
                     plan = plan with { Last = Math.Clamp(bound, plan.Last, batch.Last) };
                 }
             }
@@ -168,7 +206,7 @@ internal sealed class SharePartition
             foreach (ref var range in _ranges.Overlapping(Math.Max(first, floor), last))
             {
                 range.DueMs = type == AcknowledgeType.Renew ? nowMs + Settings.LockDurationMs : range.DueMs;
-                range.IsRejected = type == AcknowledgeType.Reject;
+                range.Reason = type == AcknowledgeType.Reject ? GiveUpReason.Rejected : default;
                 range.Next = type switch
                 {
                     AcknowledgeType.Gap => RecordState.Archived,
@@ -206,6 +244,7 @@ internal sealed class SharePartition
     /// <summary>Expires the locks and ends the back-offs that are due. Returns the number of records whose locks have expired.</summary>
     public long Advance(long nowMs)
     {
+        _nowMs = Math.Max(_nowMs, nowMs);
         if (nowMs < NextDueMs)
         {
             return 0;
@@ -214,14 +253,10 @@ internal sealed class SharePartition
         long expired = 0;
         foreach (ref var range in _ranges.All)
         {
-            if (range.Next is null && range.DueMs <= nowMs)
+            if (range is { State: RecordState.Acquired, Next: null } && range.DueMs <= nowMs)
             {
-                range.DueMs = RecordRange.Never;
-                if (range.State == RecordState.Acquired)
-                {
-                    expired += range.Length;
-                    TakeAway(ref range);
-                }
+                expired += range.Length;
+                TakeAway(ref range);
             }
         }
 
@@ -238,6 +273,23 @@ internal sealed class SharePartition
             _isStartUnwritten = true;
             Compact();
         }
+    }
+
+    /// <summary>Gives up records for an operator, also if a member holds them. They must be unsettled, and have no next state.</summary>
+    public void Abandon(List<RecordRange> records)
+    {
+        foreach (var some in records)
+        {
+            foreach (ref var range in _ranges.Cover(some.First, some.Last))
+            {
+                range.Reason = GiveUpReason.Operator;
+                range.Next = GiveUp(range);
+                range.Holder = null;
+                range.DueMs = RecordRange.Never;
+            }
+        }
+
+        Compact();
     }
 
     /// <summary>Archives records whose dead letters have been written.</summary>
@@ -259,40 +311,38 @@ internal sealed class SharePartition
     public ShareStateWrite BeginWrite(int stateEpoch, int leaderEpoch)
     {
         List<StateBatch> batches = [];
-        long complete = 0;
+        long complete = -_ranges.Waiting.Count;
         foreach (ref var range in _ranges.All)
         {
             complete += (range.Next ?? range.State) is RecordState.Acknowledged or RecordState.Archived ? range.Length : 0;
-            if (range.Next is { } next)
+            if (range.Next is not null)
             {
                 range.IsWriting = true;
-                var batch = new StateBatch(range.First, range.Last, (sbyte)next, range.DeliveryCount);
-                if (batches.Count > 0 && batches[^1] == batch with { FirstOffset = batches[^1].FirstOffset, LastOffset = range.First - 1 })
-                {
-                    batches[^1] = batches[^1] with { LastOffset = range.Last };
-                }
-                else
-                {
-                    batches.Add(batch);
-                }
+                StoredRanges.Write(batches, range, StartOffset + Settings.MaxInFlight);
             }
         }
 
         (IsWriting, _hasQueuedChanges, _isStartUnwritten) = (true, false, false);
-        _invariants?.Check(this, _logStart);
+        _invariants?.Check(this, _logStart, _nowMs);
         return new(stateEpoch, leaderEpoch, StartOffset, (int)Math.Min(complete, int.MaxValue), batches);
     }
 
     /// <summary>If the write has failed, acknowledged records return to their holders, and the broker's own changes wait for the next write.</summary>
     public void EndWrite(bool isCommitted, long nowMs)
     {
+        _nowMs = Math.Max(_nowMs, nowMs);
+        if (isCommitted)
+        {
+            NoteRetries();
+        }
+
         foreach (ref var range in _ranges.All)
         {
             if (range.IsWriting)
             {
                 range = isCommitted ? Committed(range, nowMs)
                     : range.Holder is null ? range with { IsWriting = false }
-                    : range with { IsWriting = false, Next = null, IsRejected = false };
+                    : range with { IsWriting = false, Next = null, Reason = default };
             }
         }
 
@@ -301,9 +351,26 @@ internal sealed class SharePartition
         Compact();
     }
 
+    private bool HasNew(long readableEnd) => _survey.FirstNew < Math.Min(readableEnd, WindowEnd);
+
+    /// <summary>Retries go in the order in which their back-offs have ended, so that none starves.</summary>
+    private long? NextRetry(long readableEnd) => _ranges.Waiting.FirstDue(_nowMs) is { } first && first < readableEnd ? first : null;
+
+    /// <summary>A delivery spans one window at most, because the batches between its records are read too.</summary>
     private DeliveryPlan? Choose(long from, long end, int maxRecords, bool hasCompany)
     {
-        var plan = DeliveryPlan.Choose(_ranges, Settings, from, end, maxRecords);
+        end = Math.Min(Math.Min(end, WindowEnd), from + Settings.MaxInFlight);
+        var candidates = _candidates ??= [];
+        _ranges.CopyTo(candidates, from, end - 1);
+        if (end > EndOffset)
+        {
+            candidates.Add(new RecordRange(EndOffset, end - 1, RecordState.Available));
+        }
+
+        int minThrottled = Settings.GivesUp ? 1 : Math.Max(_pace.Recovered, 1);
+        var plan = DeliveryPlan.Choose(
+            CollectionsMarshal.AsSpan(candidates), Settings, from, end, Math.Min(maxRecords, FreeLocks), minThrottled, _nowMs);
+        candidates.Clear();
         return hasCompany && plan?.ThrottledCount >= Settings.DeliveryLimit - 1 ? null : plan;
     }
 
@@ -314,46 +381,58 @@ internal sealed class SharePartition
             return RecordState.Archiving;
         }
 
-        Drop(GivenUp.Of(range));
+        _dropped.Add(GivenUp.Of(range));
         return RecordState.Archived;
     }
 
-    private void Drop(GivenUp records)
-    {
-        _dropped ??= [];
-        if (_dropped is [.., var previous] && previous.Reason == records.Reason && previous.Last + 1 == records.First)
-        {
-            _dropped[^1] = previous with { Last = records.Last };
-        }
-        else
-        {
-            _dropped.Add(records);
-        }
-    }
-
-    /// <summary>Gives up at the delivery limit, unless the holder writes its own dead letters. Such a member needs the record once more for that.</summary>
     private RecordState AfterRelease(in RecordRange range) =>
-        range.DeliveryCount >= Settings.DeliveryLimit && !range.Holder!.WritesDeadLetters ? GiveUp(range) : RecordState.Available;
+        Settings.GivesUp && range.DeliveryCount >= Settings.DeliveryLimit ? GiveUp(range) : RecordState.Available;
 
     /// <summary>An outage is not the records' fault, so the delivery to a paused member does not count.</summary>
     private void TakeAway(ref RecordRange range)
     {
-        bool counts = !range.Holder!.IsPaused;
-        range.DeliveryCount -= (short)(counts ? 0 : 1);
-        range.Next = counts ? AfterRelease(range) : RecordState.Available;
+        range.IsExcused = range.Holder!.IsPaused;
+        range.DeliveryCount -= (short)(range.IsExcused && range.DeliveryCount < MaxDeliveryCount ? 1 : 0);
+        range.Next = range.IsExcused ? RecordState.Available : AfterRelease(range);
         range.Holder = null;
         range.DueMs = RecordRange.Never;
     }
 
+    /// <summary>Tells the pace how the retries in a committed write have ended.</summary>
+    private void NoteRetries()
+    {
+        bool hasFailure = false;
+        foreach (ref readonly var range in _ranges.All)
+        {
+            if (range is { IsWriting: true, HasFailed: true })
+            {
+                hasFailure |= range is { Next: RecordState.Available, IsExcused: false };
+                _pace.OnRecovered(range.Next == RecordState.Acknowledged && range.DeliveryCount >= Settings.DeliveryLimit ? range.Length : 0);
+            }
+        }
+
+        if (hasFailure)
+        {
+            _pace.OnFailed(_nowMs);
+        }
+    }
+
     private RecordRange Committed(in RecordRange range, long nowMs) => range.Next switch
     {
+        RecordState.Available when range.DeliveryCount == 0 => new(range.First, range.Last, RecordState.Available),
         RecordState.Available => new(range.First, range.Last, RecordState.Available)
         {
             DeliveryCount = range.DeliveryCount,
             DeliverySize = range.DeliverySize,
-            DueMs = Settings.Backoff.DelayMs(range.DeliveryCount) is > 0 and var delayMs ? nowMs + delayMs : RecordRange.Never,
+            DueMs = range.IsExcused ? nowMs : Settings.Backoff.EndMs(range.DeliveryCount, nowMs),
+            FailingSinceMs = Math.Min(range.FailingSinceMs, nowMs),
         },
-        RecordState.Archiving => new(range.First, range.Last, RecordState.Archiving) { DeliveryCount = range.DeliveryCount, IsRejected = range.IsRejected },
+        RecordState.Archiving => new(range.First, range.Last, RecordState.Archiving)
+        {
+            DeliveryCount = range.DeliveryCount,
+            Reason = range.Reason,
+            FailingSinceMs = range.FailingSinceMs,
+        },
         _ => RecordRange.Settled(range.First, range.Last),
     };
 
@@ -386,19 +465,25 @@ internal sealed class SharePartition
 
     private void Lock(LockHolder holder, DeliveryPlan plan, long nowMs, List<Delivery> deliveries)
     {
-        var ranges = Cover(plan.First, plan.Last);
+        var ranges = _ranges.Cover(plan.First, plan.Last);
         long size = 0;
         foreach (ref readonly var range in ranges)
         {
-            size += range.IsDeliverable && plan.Takes(range, Settings) ? range.Length : 0;
+            size += range.IsDeliverable(_nowMs) && plan.Takes(range, Settings) ? range.Length : 0;
         }
 
         foreach (ref var range in ranges)
         {
-            if (range.IsDeliverable && plan.Takes(range, Settings))
+            if (range.IsDeliverable(_nowMs) && plan.Takes(range, Settings))
             {
+                if (range.HasFailed)
+                {
+                    _pace.OnDelivered(_nowMs);
+                }
+
                 (range.State, range.Holder, range.DueMs) = (RecordState.Acquired, holder, nowMs + Settings.LockDurationMs);
-                (range.DeliveryCount, range.DeliverySize) = ((short)(range.DeliveryCount + 1), (int)Math.Min(size, int.MaxValue));
+                range.DeliveryCount += (short)(range.DeliveryCount < MaxDeliveryCount ? 1 : 0);
+                range.DeliverySize = (int)Math.Min(size, int.MaxValue);
                 if (deliveries.Count > 0 && deliveries[^1].Last + 1 == range.First && deliveries[^1].DeliveryCount == range.DeliveryCount)
                 {
                     deliveries[^1] = deliveries[^1] with { Last = range.Last };
@@ -424,18 +509,10 @@ internal sealed class SharePartition
 
     private void Archive(long first, long last)
     {
-        foreach (ref var range in Cover(first, last))
+        foreach (ref var range in _ranges.Cover(first, last))
         {
-            range.Next = range.IsDeliverable ? RecordState.Archived : range.Next;
+            range.Next = range.IsFree ? RecordState.Archived : range.Next;
         }
-    }
-
-    /// <summary>Returns ranges that cover exactly these offsets, as far as they are above the start offset. Offsets that are new are available.</summary>
-    private Span<RecordRange> Cover(long first, long last)
-    {
-        _ranges.Append(new(EndOffset, last, RecordState.Available));
-        _ranges.SplitAt(first, last + 1);
-        return _ranges.Overlapping(first, last);
     }
 
     /// <summary>Ends every change: drops deleted records, merges ranges, and notes what the owner has to do next.</summary>
@@ -443,11 +520,11 @@ internal sealed class SharePartition
     {
         if (_logStart > StartOffset)
         {
-            foreach (ref var range in Cover(StartOffset, _logStart - 1))
+            foreach (ref var range in _ranges.Cover(StartOffset, _logStart - 1))
             {
                 if (range is { Next: null, State: RecordState.Available or RecordState.Acquired })
                 {
-                    Drop(new GivenUp(range.First, range.Last, GiveUpReason.Expired));
+                    _dropped.Add(new GivenUp(range.First, range.Last, GiveUpReason.Expired));
                     range = RecordRange.Settled(range.First, range.Last);
                     _isStartUnwritten = true;
                 }
@@ -455,27 +532,9 @@ internal sealed class SharePartition
         }
 
         _ranges.Compact();
-        (_firstDeliverable, NextDueMs, NextDeadLetters, _hasQueuedChanges) = (EndOffset, RecordRange.Never, null, false);
-        foreach (ref readonly var range in _ranges.All)
-        {
-            if (range.Next is not null)
-            {
-                _hasQueuedChanges |= !range.IsWriting;
-            }
-            else if (range.IsDeliverable)
-            {
-                _firstDeliverable = Math.Min(_firstDeliverable, range.First);
-            }
-            else if (range.State == RecordState.Archiving)
-            {
-                NextDeadLetters ??= range;
-            }
-            else
-            {
-                NextDueMs = Math.Min(NextDueMs, range.DueMs);
-            }
-        }
-
-        _invariants?.Check(this, _logStart);
+        _survey = new RangeSurvey(_ranges);
+        _hasQueuedChanges = _survey.HasQueuedChanges;
+        NextDueMs = Math.Min(_survey.NextExpiryMs, _ranges.Waiting.NextDueMs(_nowMs));
+        _invariants?.Check(this, _logStart, _nowMs);
     }
 }

@@ -9,30 +9,32 @@ namespace Barnabas.Coordination.Sharing;
 /// </summary>
 internal sealed class SharePartitionInvariants
 {
-    private readonly List<RecordRange> _before = [];
+    private List<RecordRange> _before = [];
+    private List<RecordRange> _after = [];
     private long _start = long.MinValue;
     private long _end = long.MinValue;
 
     /// <summary>Checks the state after an event. Retention has deleted the records below the log's start.</summary>
-    public void Check(SharePartition partition, long logStart)
+    public void Check(SharePartition partition, long logStart, long nowMs)
     {
         long start = partition.StartOffset;
         long end = partition.EndOffset;
         Invariants.Require(
             start >= _start && end >= _end,
             $"The offsets in flight went back from {_start}..{_end} to {start}..{end}.");
+        _after.Clear();
+        partition.CopyRangesTo(_after);
         CheckRanges(partition);
-        CheckChanges(partition, logStart);
+        CheckChanges(partition, logStart, nowMs);
         _start = start;
         _end = end;
-        _before.Clear();
-        _before.AddRange(partition.Ranges);
+        (_before, _after) = (_after, _before);
     }
 
-    private static void CheckRanges(SharePartition partition)
+    private void CheckRanges(SharePartition partition)
     {
         long next = partition.StartOffset;
-        foreach (ref readonly var range in partition.Ranges)
+        foreach (ref readonly var range in CollectionsMarshal.AsSpan(_after))
         {
             Invariants.Require(
                 range.First == next && range.Last >= next,
@@ -53,15 +55,15 @@ internal sealed class SharePartitionInvariants
     }
 
     /// <summary>Compares each earlier range with the ranges that have its offsets now.</summary>
-    private void CheckChanges(SharePartition partition, long logStart)
+    private void CheckChanges(SharePartition partition, long logStart, long nowMs)
     {
-        var ranges = partition.Ranges;
+        var ranges = CollectionsMarshal.AsSpan(_after);
         int first = 0;
         foreach (ref readonly var before in CollectionsMarshal.AsSpan(_before))
         {
             if (before.First < partition.StartOffset)
             {
-                CheckChange(before, RecordRange.Settled(before.First, partition.StartOffset - 1), logStart);
+                CheckChange(before, RecordRange.Settled(before.First, partition.StartOffset - 1), logStart, nowMs);
             }
 
             while (first < ranges.Length && ranges[first].Last < before.First)
@@ -71,12 +73,12 @@ internal sealed class SharePartitionInvariants
 
             for (int i = first; i < ranges.Length && ranges[i].First <= before.Last; i++)
             {
-                CheckChange(before, ranges[i], logStart);
+                CheckChange(before, ranges[i], logStart, nowMs);
             }
         }
     }
 
-    private static void CheckChange(in RecordRange before, in RecordRange after, long logStart)
+    private static void CheckChange(in RecordRange before, in RecordRange after, long logStart, long nowMs)
     {
         if (before.IsSettled)
         {
@@ -91,11 +93,12 @@ internal sealed class SharePartitionInvariants
             $"Records became {after.State} without a write: {before}.");
         bool isUncounted = before is { Holder: not null, Next: null } && after is { Holder: null, Next: RecordState.Available }
             && after.DeliveryCount == before.DeliveryCount - 1;
+        bool isCounted = isAcquired && before.DeliveryCount < SharePartition.MaxDeliveryCount;
         Invariants.Require(
-            after.IsSettled || isUncounted || after.DeliveryCount == (short)(before.DeliveryCount + (isAcquired ? 1 : 0)),
+            after.IsSettled || isUncounted || after.DeliveryCount == before.DeliveryCount + (isCounted ? 1 : 0),
             $"The delivery count became {after.DeliveryCount}, which does not count the deliveries: {before}.");
         Invariants.Require(
-            after.Holder is null || after.Holder == before.Holder || before.IsDeliverable,
+            after.Holder is null || after.Holder == before.Holder || before.IsDeliverable(nowMs),
             $"A member got records that were not deliverable: {before}.");
     }
 }

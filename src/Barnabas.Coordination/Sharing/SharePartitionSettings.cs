@@ -6,11 +6,17 @@ internal sealed record SharePartitionSettings
     /// <summary><c>share.record.lock.duration.ms</c>.</summary>
     public int LockDurationMs { get; init; } = 30_000;
 
-    /// <summary><c>share.delivery.count.limit</c>.</summary>
+    /// <summary><c>share.delivery.count.limit</c>. From this delivery on, a record travels alone.</summary>
     public int DeliveryLimit { get; init; } = 5;
 
-    /// <summary><c>share.partition.max.record.locks</c>: the largest distance from the start offset at which new records are delivered.</summary>
+    /// <summary>Whether a record is given up at that limit, because the user has set it or has named a dead-letter topic.</summary>
+    public bool GivesUp { get; init; }
+
+    /// <summary><c>share.partition.max.record.locks</c>: how many records are locked, and how far new records may be from the oldest first delivery.</summary>
     public int MaxInFlight { get; init; } = 2000;
+
+    /// <summary>No new record is delivered while this many have failed and are not settled.</summary>
+    public int MaxWaiting { get; init; } = SharePartition.MaxWaiting;
 
     /// <summary><c>share.renew.acknowledge.enable</c>.</summary>
     public bool AllowsRenewal { get; init; } = true;

@@ -45,6 +45,7 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind TieringFailing = Warning("tiering-failing", blocksRestarts: false);
     public static readonly ProblemKind MirrorIncomplete = Warning("mirror-incomplete", blocksRestarts: false);
     public static readonly ProblemKind MirrorStale = Warning("mirror-stale", blocksRestarts: false);
+    public static readonly ProblemKind JobsFailing = Warning("jobs-failing", blocksRestarts: false);
     public static readonly ProblemKind RetentionPaused = Warning("retention-paused", blocksRestarts: false);
     public static readonly ProblemKind BrokersCordoned = Warning("brokers-cordoned", blocksRestarts: false);
     public static readonly ProblemKind BalancingUnfinished = Warning("balancing-unfinished", blocksRestarts: false);

@@ -55,6 +55,11 @@ internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent
             appends[i] = AppendSpan.Read(ref reader);
         }
 
+        for (int i = 0; i < queues.Length && reader.Remaining > 0; i++)
+        {
+            queues[i] = queues[i].ReadFailures(ref reader);
+        }
+
         return new(error, events, unknown) { Queues = queues, Appends = appends };
     }
 
@@ -82,14 +87,16 @@ internal sealed record HistoryReport(ErrorCode Error, IReadOnlyList<HistoryEvent
             {
                 queue.Write(writer);
             }
-        }
 
-        if (Appends.Count > 0)
-        {
             writer.WriteArrayLength(Appends.Count, flexible: true);
             foreach (AppendSpan span in Appends)
             {
                 span.Write(writer);
+            }
+
+            foreach (var queue in Queues)
+            {
+                queue.WriteFailures(writer);
             }
         }
 

@@ -11,7 +11,7 @@ internal sealed record QueueStatus(string Group, string Topic, int Partition)
     /// <summary>The broker that reports the status.</summary>
     public int Leader { get; init; }
 
-    /// <summary>The first offset that is not settled.</summary>
+    /// <summary>The first offset that is not settled. If a record holds the queue up, its offset; only failed records lie before it.</summary>
     public long StartOffset { get; init; }
 
     /// <summary>How many records consumers hold.</summary>
@@ -29,7 +29,7 @@ internal sealed record QueueStatus(string Group, string Topic, int Partition)
     /// <summary>Why the last attempt to write a dead letter failed, or null if none is failing.</summary>
     public string? DeadLetterProblem { get; init; }
 
-    /// <summary>Whether <c>share.partition.max.record.locks</c> is reached, so that no new record is delivered until the start offset moves.</summary>
+    /// <summary>Whether no new record is delivered, because <c>share.partition.max.record.locks</c> is reached or the queue <see cref="IsCrowded"/>.</summary>
     public bool IsFull { get; init; }
 
     /// <summary>The state of the record at <see cref="StartOffset"/>.</summary>
@@ -46,6 +46,18 @@ internal sealed record QueueStatus(string Group, string Topic, int Partition)
 
     /// <summary>The time until the lock of the record at <see cref="StartOffset"/> expires, or until its back-off ends; otherwise 0.</summary>
     public long RemainingMs { get; init; }
+
+    /// <summary>Whether a record is given up at <see cref="DeliveryLimit"/>. Releases that do not say so always do that.</summary>
+    public bool GivesUp { get; init; } = true;
+
+    /// <summary>Whether new records wait because too many have failed.</summary>
+    public bool IsCrowded { get; init; }
+
+    /// <summary>How many records keep failing.</summary>
+    public long Failing { get; init; }
+
+    /// <summary>For how long the oldest of them has failed.</summary>
+    public long FailingMs { get; init; }
 
     /// <summary>Whether no record is in flight and there have been no dead letters.</summary>
     public bool IsIdle => Head == QueueHead.None && Acquired + Released + Archiving + DeadLetters == 0 && DeadLetterProblem is null;
@@ -87,5 +99,23 @@ internal sealed record QueueStatus(string Group, string Topic, int Partition)
         writer.WriteInt32(DeliveryCount);
         writer.WriteInt32(DeliveryLimit);
         writer.WriteInt64(RemainingMs);
+    }
+
+    /// <summary>Adds the fields that follow at the end of a report, where earlier releases ignore them.</summary>
+    /// <exception cref="ProtocolException">The bytes are malformed.</exception>
+    public QueueStatus ReadFailures(ref MessageReader reader) => this with
+    {
+        GivesUp = reader.ReadBoolean(),
+        IsCrowded = reader.ReadBoolean(),
+        Failing = reader.ReadInt64(),
+        FailingMs = reader.ReadInt64(),
+    };
+
+    public void WriteFailures(MessageWriter writer)
+    {
+        writer.WriteBoolean(GivesUp);
+        writer.WriteBoolean(IsCrowded);
+        writer.WriteInt64(Failing);
+        writer.WriteInt64(FailingMs);
     }
 }

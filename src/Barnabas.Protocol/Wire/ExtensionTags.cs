@@ -38,4 +38,5 @@ internal static class ExtensionTags
     public const int KnownPartitions = 0xBA6B;
     public const int Usage = 0xBA75;
     public const int Logins = 0xBA76;
+    public const int FailingJobs = 0xBA80;
 }

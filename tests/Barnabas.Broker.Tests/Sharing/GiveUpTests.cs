@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Barnabas.Coordination.Sharing;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
+using Barnabas.Protocol.Wire;
 using static Barnabas.Coordination.Sharing.AcknowledgeType;
 
 namespace Barnabas.Broker.Tests.Sharing;
@@ -45,6 +46,68 @@ public sealed class GiveUpTests : IDisposable
         Assert.Equal(["expired dropped 3", "rejected dropped 2", "delivery_limit dropped 1", "rejected dead_letter 1"], Counts());
     }
 
+    [Fact]
+    public async Task By_default_a_job_returns_after_a_growing_back_off_and_is_never_given_up()
+    {
+        _bench.ConfigureOnly();
+        _bench.Append(1);
+        await _a.FetchAsync();
+        foreach (var (i, seconds) in new[] { 2, 4, 8, 16, 32, 60, 60, 60 }.Index())
+        {
+            await _a.AcknowledgeAsync(0, 0, Release);
+            _bench.AdvanceMs((seconds * 1000) - 10);
+            Assert.Equal("", await _a.FetchAsync());
+            var polling = _a.PollAsync();
+            _bench.AdvanceMs(20 + (seconds * 1000 / 16));
+            Assert.Equal($"0-0#{i + 2}", await polling);
+        }
+
+        Assert.Empty(Events);
+        Assert.Equal((false, 1L), (_bench.Status.GivesUp, _bench.Status.Failing));
+        Assert.InRange(_bench.Status.FailingMs, 242_000, 260_000);
+    }
+
+    [Theory]
+    [InlineData("share.delivery.count.limit", "5")]
+    [InlineData("group.share.delivery.count.limit", "5")]
+    [InlineData("errors.deadletterqueue.topic.name", "dlq.mail")]
+    public async Task A_limit_or_a_dead_letter_topic_that_the_user_has_set_ends_a_job(string key, string value)
+    {
+        bool isOfBroker = key.StartsWith("group.", StringComparison.Ordinal);
+        using var bench = new SharingBench(isOfBroker ? [(key, value)] : []);
+        bench.Configure(isOfBroker ? [] : [(key, value)]);
+        bench.Append(1);
+        var member = bench.Member("a");
+        for (int count = 1; count <= 5; count++)
+        {
+            Assert.Equal($"0-0#{count}", await member.FetchAsync());
+            await member.AcknowledgeAsync(0, 0, Release);
+        }
+
+        await Wait.UntilAsync(() => Task.FromResult(bench.Status.StartOffset == 1));
+    }
+
+    [Fact]
+    public async Task A_member_that_says_it_writes_its_own_dead_letters_is_promised_nothing()
+    {
+        var response = await _a.SendAsync(static request =>
+            request.UnknownTaggedFields = [new RawTaggedField(ExtensionTags.SharePause, new byte[] { 0, 1 })]);
+
+        Assert.Equal([0], Assert.Single(response.UnknownTaggedFields!).Data.ToArray());
+    }
+
+    [Fact]
+    public async Task The_status_names_the_record_that_holds_the_queue_up_and_not_one_that_waits()
+    {
+        _bench.ConfigureOnly(("share.partition.max.record.locks", "100"));
+        _bench.Append(200);
+        await _a.FetchAsync(100);
+        await _a.AcknowledgeAsync(0, 49, Release);
+
+        Assert.Equal("100-149#1", await _a.FetchAsync(100));
+        Assert.Equal((true, 50L, QueueHead.Acquired, 50L), (_bench.Status.IsFull, _bench.Status.StartOffset, _bench.Status.Head, _bench.Status.Released));
+    }
+
     [Theory]
     [InlineData(2)]
     [InlineData(5)]
@@ -62,7 +125,7 @@ public sealed class GiveUpTests : IDisposable
         var good = await _a.SendAsync(request => request.Topics = [new() { TopicId = other.TopicId, Partitions = [new()] }]);
         _bench.Append(1);
 
-        Assert.Equal(("2-3#1", $"0-0#{limit}"), (ShareMember.Describe(good), await _a.FetchAsync()));
+        Assert.Equal(("2-3#1 2-3#1", $"0-0#{limit}"), (ShareMember.Describe(good), await _a.FetchAsync()));
     }
 
     [Theory]

@@ -299,7 +299,9 @@ public sealed class ShareSessionTests : IDisposable
         Assert.InRange(allocated / members.Count, 0, 12_000);
 
         await Task.WhenAll(members.Select(static member => member.CloseAsync()));
-        Assert.Equal((0, 0), (_bench.Sessions.Count, _bench.Leaders.Describe(null).Count));
+        _bench.AdvanceMs(2000);
+        await Wait.UntilAsync(() => Task.FromResult(_bench.Leaders.Describe(null).Count == 0));
+        Assert.Equal(0, _bench.Sessions.Count);
     }
 
     private static (ErrorCode, ErrorCode) ErrorsOf(ShareFetchResponse response) =>

@@ -48,6 +48,7 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
         (Leaders, Metrics) = (new(context), context.Metrics);
         Sessions = new(Leaders, context);
         (_fetch, _acknowledge) = (new(Sessions, context, new(() => Image), default), new(Sessions, context, new(() => Image)));
+        Configure();
     }
 
     public SlowDisk Disk { get; } = new();
@@ -96,7 +97,11 @@ internal sealed class SharingBench : IShareStateStore, IDeadLetterWriter, IDispo
 
     public void AdvanceMs(int ms) => Disk.Time.Advance(TimeSpan.FromMilliseconds(ms));
 
-    public void Configure(params (string Key, string Value)[] values) => Image = Image with
+    /// <summary>Replaces the group's settings. It has no back-off unless they name one, so that a test need not move the clock.</summary>
+    public void Configure(params (string Key, string Value)[] values) =>
+        ConfigureOnly([.. values.UnionBy([("share.release.backoff.mode", "off")], static ((string Key, string Value) pair) => pair.Key)]);
+
+    public void ConfigureOnly(params (string Key, string Value)[] values) => Image = Image with
     {
         Configurations = new(ConfigurationsImage.Empty.Resources.Add(
             new(ConfigResourceType.Group, Group),

@@ -35,6 +35,7 @@ public sealed class SimulatedQueuesTests
     [InlineData(nameof(QueueMistake.RejectsOnRelease), nameof(QueueAnomaly.WrongDeadLetter), 1)]
     [InlineData(nameof(QueueMistake.ForgetsProgress), nameof(QueueAnomaly.StuckLag), 1)]
     [InlineData(nameof(QueueMistake.DropsSilently), nameof(QueueAnomaly.SilentDrop), 1)]
+    [InlineData(nameof(QueueMistake.GivesUpByDefault), nameof(QueueAnomaly.Skipped), 1)]
     public void A_mistake_is_noticed(string mistake, string anomaly, int knownSeed)
     {
         Tier.RequireAll();

@@ -76,13 +76,13 @@ public abstract class ShareConsumerSuite(TargetCluster target) : ClusterSuite(ta
     [Fact]
     public async Task Only_a_released_record_comes_back_until_its_deliveries_are_used_up()
     {
-        var (topic, group) = await CreateQueueAsync();
+        var (topic, group) = await CreateQueueAsync(settings: ("share.delivery.count.limit", "3"));
         await ProduceAsync(topic, 0, 3);
         await using var member = Member(topic, group);
         var first = await ReadAsync(member, 3);
         await Task.WhenAll(first[2].RejectAsync(Token), first[1].ReleaseAsync(Token), first[0].AcceptAsync(Token));
 
-        for (int count = 2; count <= 5; count++)
+        for (int count = 2; count <= 3; count++)
         {
             var again = Assert.Single(await ReadAsync(member, 1));
             Assert.Equal((1L, count), (again.Record.Offset, again.DeliveryCount));

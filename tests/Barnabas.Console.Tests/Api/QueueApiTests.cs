@@ -52,6 +52,24 @@ public sealed class QueueApiTests
         await site.CallAsync("GET group?group=mailers", null, HttpStatusCode.NotFound);
     }
 
+    [Fact]
+    public async Task A_queue_shows_a_job_that_keeps_failing()
+    {
+        await using var site = await Site.StartAsync();
+        await site.FillAsync("mail", 1, 1, Shop.Order);
+        await site.Cluster.ConfigureGroupAsync("mailers", ("share.release.backoff.mode", "off"));
+        await using var consumer = site.Cluster.CreateShareConsumer<string?, string>("mailers");
+        consumer.Subscribe(["mail"]);
+
+        await foreach (var delivery in consumer.ReadAllAsync().Take(3))
+        {
+            await delivery.ReleaseAsync();
+        }
+
+        Assert.True((bool)(await site.CallAsync("GET queues"))["queues"]![0]!["isFailing"]!);
+        Assert.StartsWith("1 job keeps failing, for ", (string)(await site.CallAsync("GET group?group=mailers"))["partitions"]![0]!["failing"]!);
+    }
+
     private static (string, int?)[] Lags(JsonNode page) =>
         [.. page["groups"]!.AsArray().Select(static group => ((string)group!["name"]!, (int?)group["lag"])).Order()];
 }

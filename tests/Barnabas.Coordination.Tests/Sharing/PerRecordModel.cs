@@ -7,19 +7,24 @@ namespace Barnabas.Coordination.Tests.Sharing;
 internal sealed class PerRecordModel
 {
     private readonly List<Entry> _records = [];
+    private readonly RetryPace _pace = new();
     private long _logStart;
+    private long _now;
 
-    public PerRecordModel(long start, IReadOnlyList<StateBatch> stored, SharePartitionSettings settings)
+    public PerRecordModel(long start, IReadOnlyList<StateBatch> stored, SharePartitionSettings settings, long now)
     {
-        (Settings, Start) = (settings, start);
+        (Settings, Start, _now) = (settings, start, now);
         for (long offset = 0; offset < Math.Max(start, stored.Count == 0 ? 0 : stored[^1].LastOffset + 1); offset++)
         {
             var batch = stored.FirstOrDefault(batch => batch.FirstOffset <= offset && offset <= batch.LastOffset);
+            bool waits = batch is { DeliveryState: (sbyte)RecordState.Available, DeliveryCount: > 0 };
             _records.Add(new()
             {
                 State = offset < start ? RecordState.Archived : (RecordState)batch.DeliveryState,
                 Count = batch.DeliveryCount,
                 Size = batch.LastOffset - batch.FirstOffset + 1,
+                Due = waits ? now : null,
+                HasFailed = waits || batch.DeliveryCount > 1,
             });
         }
 
@@ -41,23 +46,10 @@ internal sealed class PerRecordModel
     /// <summary>The records of the next delivery, before it is rounded up to a whole batch.</summary>
     public List<long> Choose(long end, long max)
     {
-        List<long> chosen = [];
-        foreach (long offset in Offsets(Start, end - 1).Where(offset => offset < End ? this[offset].IsFree : offset < Start + Settings.MaxInFlight))
-        {
-            if (chosen.Count == 0 && ClassOf(offset) > 0)
-            {
-                max = Math.Min(max, this[offset].Count + 1 >= Settings.DeliveryLimit ? 1 : Math.Max(this[offset].Size / 2, 1));
-            }
-
-            if (chosen.Count >= max || (chosen.Count > 0 && ClassOf(offset) != ClassOf(chosen[0])))
-            {
-                break;
-            }
-
-            chosen.Add(offset);
-        }
-
-        return chosen;
+        long firstNew = InFlight.Where(offset => this[offset] is { IsFree: true, HasFailed: false }).DefaultIfEmpty(End).First();
+        var fresh = Choose(firstNew, end, max);
+        List<long> due = [.. InFlight.Where(offset => this[offset].HasFailed && IsDue(offset)).OrderBy(offset => this[offset].Due)];
+        return due.Count > 0 && (fresh.Count == 0 || _pace.GoesFirst(_now)) ? Choose(Math.Min(due[0], firstNew), end, max) : fresh;
     }
 
     public List<(long Offset, short Count)> Acquire(LockHolder holder, long from, LogBatch[] batches, int max, bool roundsUp, long now)
@@ -68,7 +60,7 @@ internal sealed class PerRecordModel
             return [];
         }
 
-        var chosen = Choose(batches[^1].Last + 1, max);
+        var chosen = Choose(from, batches[^1].Last + 1, max);
         var (kind, last) = (ClassOf(chosen[0]), chosen[^1]);
         foreach (var batch in batches.Where(batch => batch.First <= chosen[^1]))
         {
@@ -80,7 +72,12 @@ internal sealed class PerRecordModel
         }
 
         Grow(last);
-        List<long> taken = [.. Offsets(chosen[0], last).Where(offset => this[offset].IsFree && ClassOf(offset) == kind)];
+        List<long> taken = [.. Offsets(chosen[0], last).Where(offset => IsDue(offset) && ClassOf(offset) == kind)];
+        if (taken.Exists(offset => this[offset].HasFailed))
+        {
+            _pace.OnDelivered(now);
+        }
+
         foreach (long offset in taken)
         {
             _records[(int)offset] = new()
@@ -88,6 +85,7 @@ internal sealed class PerRecordModel
                 State = RecordState.Acquired,
                 Count = (short)(this[offset].Count + 1),
                 Size = taken.Count,
+                HasFailed = this[offset].HasFailed,
                 Holder = holder,
                 Due = now + Settings.LockDurationMs,
             };
@@ -133,7 +131,11 @@ internal sealed class PerRecordModel
         }
     }
 
-    public void Advance(long now) => _records.Where(record => record.Due <= now).ToList().ForEach(Expire);
+    public void Advance(long now)
+    {
+        _now = now;
+        _records.Where(record => record.Holder is not null && record.Due <= now).ToList().ForEach(Expire);
+    }
 
     public void FollowLogStart(long logStart)
     {
@@ -152,13 +154,20 @@ internal sealed class PerRecordModel
 
     public void EndWrite(bool isCommitted, long now)
     {
+        var retries = _records.FindAll(record => isCommitted && record is { IsWriting: true, HasFailed: true });
+        _pace.OnRecovered(retries.Count(record => record.Next == RecordState.Acknowledged && record.Count >= Settings.DeliveryLimit));
+        if (retries.Exists(static record => record.Next == RecordState.Available))
+        {
+            _pace.OnFailed(now);
+        }
+
         foreach (var record in _records.Where(static record => record.IsWriting))
         {
             record.IsWriting = false;
             if (isCommitted)
             {
-                long delay = Math.Min(Settings.Backoff.FirstMs * (long)Math.Pow(2, record.Count - 1), Settings.Backoff.MaxMs);
-                record.Due = record.Next == RecordState.Available && delay > 0 ? now + delay : null;
+                record.Due = record.Next == RecordState.Available ? Settings.Backoff.EndMs(record.Count, now) : null;
+                record.HasFailed |= record.Next == RecordState.Available;
                 (record.State, record.Next, record.Holder) = (record.Next!.Value, null, null);
             }
             else if (record.Holder is not null)
@@ -170,17 +179,47 @@ internal sealed class PerRecordModel
         Tidy();
     }
 
+    private bool IsDue(long offset) => this[offset].IsFree && !(this[offset].Due > _now);
+
+    private List<long> Choose(long from, long end, long max)
+    {
+        List<long> open = [.. InFlight.Where(offset => !this[offset].IsSettled)];
+        long window = open.Where(offset => !this[offset].HasFailed).DefaultIfEmpty(End).First() + Settings.MaxInFlight;
+        bool isCrowded = open.Count(offset => this[offset].HasFailed) >= Settings.MaxWaiting;
+        max = Math.Min(max, Settings.MaxInFlight - open.Count(offset => this[offset].State == RecordState.Acquired));
+        List<long> chosen = [];
+        foreach (long offset in Offsets(from, Math.Min(end, from + Settings.MaxInFlight) - 1)
+            .Where(offset => offset < End ? IsDue(offset) : offset < window && !isCrowded))
+        {
+            if (chosen.Count == 0 && ClassOf(offset) > 0)
+            {
+                long size = this[offset].Count + 1 >= Settings.DeliveryLimit ? 1 : Math.Max(this[offset].Size / 2, 1);
+                max = Math.Min(max, Math.Max(size, Settings.GivesUp ? 1 : _pace.Recovered));
+            }
+
+            if (chosen.Count >= max || (chosen.Count > 0 && ClassOf(offset) != ClassOf(chosen[0])))
+            {
+                break;
+            }
+
+            chosen.Add(offset);
+        }
+
+        return chosen;
+    }
+
     /// <summary>Records travel together only within a class: 0 for ordinary ones, and the delivery count for those that have failed often.</summary>
     private int ClassOf(long offset) => offset < End && this[offset].Count >= Math.Ceiling(Settings.DeliveryLimit / 2.0) ? this[offset].Count : 0;
 
     private RecordState Returned(Entry record, bool isRejected) =>
-        !isRejected && record.Count < Settings.DeliveryLimit ? RecordState.Available : Settings.HasDeadLetters ? RecordState.Archiving : RecordState.Archived;
+        !isRejected && (!Settings.GivesUp || record.Count < Settings.DeliveryLimit) ? RecordState.Available
+        : Settings.HasDeadLetters ? RecordState.Archiving : RecordState.Archived;
 
     private void Expire(Entry record)
     {
         if (record.Next is null)
         {
-            (record.Next, record.Holder, record.Due) = (record.Holder is null ? null : Returned(record, isRejected: false), null, null);
+            (record.Next, record.Holder, record.Due) = (Returned(record, isRejected: false), null, null);
         }
     }
 
@@ -221,8 +260,10 @@ internal sealed class PerRecordModel
 
         public long? Due { get; set; }
 
+        public bool HasFailed { get; set; }
+
         public bool IsSettled => State is RecordState.Acknowledged or RecordState.Archived;
 
-        public bool IsFree => State == RecordState.Available && Next is null && Due is null;
+        public bool IsFree => State == RecordState.Available && Next is null;
     }
 }

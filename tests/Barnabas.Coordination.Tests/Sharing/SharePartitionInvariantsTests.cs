@@ -9,7 +9,7 @@ public sealed class SharePartitionInvariantsTests
     private const int Settled = 1;
     private const int Available = 2;
 
-    private readonly SharePartition _partition = new(10, [new(15, 19, 2, 1), new(20, 24, 0, 1)], new SharePartitionSettings());
+    private readonly SharePartition _partition = new(10, [new(15, 19, 2, 1), new(20, 24, 0, 0)], new SharePartitionSettings());
     private readonly LockHolder _member = new("a");
 
     public SharePartitionInvariantsTests() => _partition.Acquire(_member, 10, [new LogBatch(10, 14)], 5, roundsUp: false, 0);

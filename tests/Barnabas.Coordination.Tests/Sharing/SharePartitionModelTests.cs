@@ -35,6 +35,7 @@ public sealed class SharePartitionModelTests
         private SharePartition _real;
         private PerRecordModel _model;
         private ShareStateWrite? _write;
+        private List<long> _accepting = [];
         private long _storedStart;
         private long _logStart;
         private long _now;
@@ -43,7 +44,7 @@ public sealed class SharePartitionModelTests
         {
             _random = random;
             var settings = NewSettings();
-            (_real, _model) = (new(0, [], settings), new(0, [], settings));
+            (_real, _model) = (new(0, [], settings), new(0, [], settings, 0));
         }
 
         private long LogEnd => _log.Count == 0 ? 0 : _log[^1].Last + 1;
@@ -95,6 +96,8 @@ public sealed class SharePartitionModelTests
         {
             LockDurationMs = _random.Next(20, 200),
             DeliveryLimit = _random.Next(2, 8),
+            GivesUp = _random.Next(2) == 0,
+            MaxWaiting = _random.Next(5, 100),
             MaxInFlight = _random.Next(5, 60),
             AllowsRenewal = _random.Next(5) > 0,
             HasDeadLetters = _random.Next(2) == 0,
@@ -163,7 +166,10 @@ public sealed class SharePartitionModelTests
             if (_write is null)
             {
                 _write = _real.NeedsWrite ? _real.BeginWrite(1, 1) : null;
-                Assert.Equal(_model.BeginWrite(), _write is null ? [] : RecordsOf(_write));
+                var expected = _model.BeginWrite();
+                Assert.Equal(expected, _write is null ? [] : RecordsOf(_write).Zip(expected, WithDetail).ToList());
+                Assert.Equal(expected.Count, _write is null ? 0 : RecordsOf(_write).Count);
+                _accepting = [.. expected.Where(static one => one.State == (sbyte)RecordState.Acknowledged).Select(static one => one.Offset)];
                 int complete = _model.InFlight.Count(
                     offset => _model[offset].IsSettled || _model[offset].Next is RecordState.Acknowledged or RecordState.Archived);
                 Assert.True(_write is null || (_write.StartOffset, _write.DeliveryCompleteCount) == (_model.Start, complete));
@@ -179,10 +185,19 @@ public sealed class SharePartitionModelTests
                 }
             }
 
-            _accepted.UnionWith(RecordsOf(_write).Where(one => !fails && one.State == (sbyte)RecordState.Acknowledged).Select(static one => one.Offset));
+            _accepted.UnionWith(fails ? [] : _accepting);
             _real.EndWrite(!fails, _now);
             _model.EndWrite(!fails, _now);
             _write = null;
+        }
+
+        /// <summary>Far from the start offset, a settled record may be stored without its history.</summary>
+        private (long Offset, sbyte State, short Count) WithDetail(
+            (long Offset, sbyte State, short Count) stored, (long Offset, sbyte State, short Count) detailed)
+        {
+            bool mayBePlain = detailed.Offset >= _model.Start + _model.Settings.MaxInFlight
+                && (RecordState)detailed.State is RecordState.Acknowledged or RecordState.Archived;
+            return mayBePlain && stored == (detailed.Offset, (sbyte)RecordState.Archived, short.MaxValue) ? detailed : stored;
         }
 
         private static List<(long Offset, sbyte State, short Count)> RecordsOf(ShareStateWrite write) =>
@@ -229,7 +244,7 @@ public sealed class SharePartitionModelTests
                 batches.RemoveRange(Math.Max(batches.Count - 2, 0), continues ? 1 : 0);
             }
 
-            (_real, _model, _write) = (new(_storedStart, batches, _real.Settings), new(_storedStart, batches, _real.Settings), null);
+            (_real, _model, _write) = (new(_storedStart, batches, _real.Settings, _now), new(_storedStart, batches, _real.Settings, _now), null);
             Retain(_logStart);
         }
 
@@ -238,8 +253,9 @@ public sealed class SharePartitionModelTests
             Assert.Equal((_model.Start, _model.End), (_real.StartOffset, _real.EndOffset));
             long next = _real.StartOffset, due = RecordRange.Never;
             long? deadLetter = null;
+            List<long> backoffs = [];
             RecordRange? previous = null;
-            foreach (var range in _real.Ranges)
+            foreach (var range in _real.CopyRangesTo([]))
             {
                 Assert.True(
                     range.First == next && range.Length > 0 && previous?.IsLike(range) != true, "The ranges must be contiguous, and as few as possible.");
@@ -251,9 +267,16 @@ public sealed class SharePartitionModelTests
                             : (record.State, record.Next, record.Count, record.Holder, record.Due ?? RecordRange.Never)
                                 == (range.State, range.Next, range.DeliveryCount, range.Holder, range.DueMs),
                         "A record differs from the model.");
-                    due = record.Next is null ? Math.Min(due, record.Due ?? due) : due;
+                    due = record is { Next: null, Holder: not null } ? Math.Min(due, record.Due!.Value) : due;
+                    backoffs.AddRange(record is { IsFree: true, Due: { } end } ? [end] : []);
                     deadLetter ??= record is { State: RecordState.Archiving, Next: null } ? next : null;
                 }
+            }
+
+            // Nothing has to happen at the end of a back-off while an earlier one has ended, unless it is the last.
+            if (backoffs.Exists(end => end > _now))
+            {
+                due = Math.Min(due, backoffs.Min() > _now ? backoffs.Min() : backoffs.Max());
             }
 
             Assert.Equal((_real.EndOffset, due, deadLetter), (next, _real.NextDueMs, _real.NextDeadLetters?.First));

@@ -14,7 +14,7 @@ public sealed class SharePartitionTests
     [InlineData(8, 16, 16, 16, 16, 8, 4, 2, 1)]
     public void The_deliveries_of_a_poison_record_shrink_until_it_is_alone(int limit, params int[] sizes)
     {
-        var partition = new SharePartition(0, [], new() { DeliveryLimit = limit });
+        var partition = new SharePartition(0, [], new() { DeliveryLimit = limit, GivesUp = true });
         foreach (var (count, size) in sizes.Index())
         {
             var delivery = Assert.Single(partition.Acquire(Member, 0, [new(0, 15)], 500, roundsUp: true, 0));
@@ -29,31 +29,29 @@ public sealed class SharePartitionTests
     [InlineData("expires")]
     [InlineData("leaves")]
     [InlineData("releases")]
-    public void A_member_that_writes_its_own_dead_letters_gets_a_record_beyond_the_limit(string loss)
+    public void Without_a_limit_a_record_comes_back_however_often_it_has_failed(string loss)
     {
-        var partition = new SharePartition(0, [new(0, 0, 0, 4)], new() { DeliveryLimit = 5 });
-        var service = new LockHolder("b") { WritesDeadLetters = true };
-        Assert.Equal([new(0, 0, 5)], partition.Acquire(service, 0, [new(0, 0)], 1, roundsUp: false, 0));
+        var partition = new SharePartition(0, [new(0, 0, 0, 40)], new() { Backoff = new(2000, 60_000) });
+        Assert.Equal([new(0, 0, 41)], partition.Acquire(Member, 0, [new(0, 0)], 1, roundsUp: false, 0));
 
         switch (loss)
         {
             case "expires":
-                partition.Advance(partition.NextDueMs);
+                partition.Advance(30_000);
                 break;
             case "leaves":
-                partition.ReleaseAll(service, 0);
+                partition.ReleaseAll(Member, 30_000);
                 break;
             default:
-                Assert.Null(partition.Acknowledge(service, [new(0, 0, AcknowledgeType.Release)], 0, out _));
+                Assert.Null(partition.Acknowledge(Member, [new(0, 0, AcknowledgeType.Release)], 30_000, out _));
                 break;
         }
 
-        Assert.Equal([new StateBatch(0, 0, 0, 5)], partition.BeginWrite(1, 1).Batches);
-        partition.EndWrite(isCommitted: true, 0);
+        Assert.Equal([new StateBatch(0, 0, 0, 41)], partition.BeginWrite(1, 1).Batches);
+        partition.EndWrite(isCommitted: true, 30_000);
         Assert.Null(partition.TakeDropped());
-
-        var loaded = new SharePartition(0, [new(0, 0, 0, 5)], new() { DeliveryLimit = 5 });
-        Assert.All([partition, loaded], state => Assert.Equal([new(0, 0, 6)], state.Acquire(service, 0, [new(0, 0)], 1, roundsUp: false, 0)));
+        Assert.Equal((false, 90_000L), (partition.CanDeliver(1), partition.NextDueMs));
+        Assert.Equal([new(0, 0, 42)], partition.Acquire(Member, 0, [new(0, 0)], 1, roundsUp: false, 90_000));
     }
 
     [Theory]
@@ -61,7 +59,7 @@ public sealed class SharePartitionTests
     [InlineData(true)]
     public void A_last_delivery_that_a_paused_member_loses_does_not_count(bool expires)
     {
-        var partition = new SharePartition(0, [new(0, 0, 0, 4)], new() { DeliveryLimit = 5 });
+        var partition = new SharePartition(0, [new(0, 0, 0, 4)], new() { GivesUp = true, Backoff = new(1000, 1000) });
         var paused = new LockHolder("b") { IsPaused = true };
         Assert.Equal([new(0, 0, 5)], partition.Acquire(paused, 0, [new(0, 0)], 1, roundsUp: false, 0));
 
@@ -105,7 +103,7 @@ public sealed class SharePartitionTests
     {
         var partition = new SharePartition(0, [], new SharePartitionSettings { MaxInFlight = int.MaxValue });
         partition.Acquire(Member, 0, [new(0, 999_999_999)], int.MaxValue, roundsUp: true, 0);
-        Assert.Equal(1, partition.Ranges.Length);
+        Assert.Single(partition.CopyRangesTo([]));
         Assert.Null(partition.Acknowledge(Member, [new(0, 999_999_999, AcknowledgeType.Accept)], 0, out _));
         Assert.Equal([new StateBatch(0, 999_999_999, 2, 1)], partition.BeginWrite(1, 1).Batches);
     }

@@ -1,4 +1,5 @@
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Interop.Tests.Brokers;
 
 namespace Barnabas.Interop.Tests.Queues;
@@ -16,7 +17,12 @@ public sealed class JavaQueueTests
         await using AdminClient admin = new(new AdminOptions { BootstrapServers = broker.Bootstrap });
         using JavaQueue queue = await JavaQueue.StartAsync("4.3", admin, broker.Bootstrap);
         await using ToolSession tools = await ToolSession.StartAsync();
-        await queue.ConfigureAsync("mailers");
+
+        // The rounds expect Apache's defaults.
+        ConfigAlteration[] asApache = BrokerTarget.Kind == BrokerKind.Barnabas
+            ? [ConfigAlteration.Set("share.delivery.count.limit", "5"), ConfigAlteration.Set("share.release.backoff.mode", "off")]
+            : [];
+        await queue.ConfigureAsync("mailers", asApache);
         string[] values = ["a", "ra", "x", "rrrrr", "a", "rx"];
         await queue.ProduceAsync(values);
 
@@ -39,7 +45,7 @@ public sealed class JavaQueueTests
         Assert.DoesNotContain("mailers", await GroupsAsync("--list"), StringComparison.Ordinal);
 
         // The broker cuts a few jobs out of a large batch, with holes between them.
-        await queue.ConfigureAsync("cutters");
+        await queue.ConfigureAsync("cutters", asApache);
         await queue.FinishAsync("cutters");
         await queue.ProduceAsync(["a", "rra", "x", "ra", .. Enumerable.Repeat("a", 300)]);
         Assert.Equal("6:1 7:1 8:1 9:1", await queue.WorkAsync("cutters", "record_limit"));

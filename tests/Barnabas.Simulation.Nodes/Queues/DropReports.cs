@@ -20,7 +20,8 @@ internal sealed class DropReports(QueueLedger[] ledgers, List<SourcePartition> p
         {
             SourcePartition partition = partitions.First(one => $"{one}" == $"{fields["Partition"]}");
             QueueLedger ledger = ledgers.First(one => fields["Group"].Equals(one.Plan.Group));
-            ledger.OnDropReported(partition, (long)fields["Offset"], (long)fields["Count"]);
+            bool blamesLimit = $"{fields["Cause"]}".Contains("share.delivery.count.limit", StringComparison.Ordinal);
+            ledger.OnDropReported(partition, (long)fields["Offset"], (long)fields["Count"], blamesLimit);
         }
     }
 }

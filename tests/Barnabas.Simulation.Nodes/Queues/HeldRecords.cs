@@ -6,7 +6,7 @@ namespace Barnabas.Simulation.Nodes.Queues;
 /// <summary>The records that a session has acquired and not acknowledged yet, and the member's verdicts on them.</summary>
 internal sealed class HeldRecords(ShareGroup group, Client client)
 {
-    /// <summary>A record whose value is a multiple of this is released every time, until it is exhausted.</summary>
+    /// <summary>A record whose value is a multiple of this is released every time, until it is exhausted or its cause is repaired.</summary>
     private const int PoisonEvery = 61;
 
     private const int RejectEvery = 47;
@@ -65,7 +65,7 @@ internal sealed class HeldRecords(ShareGroup group, Client client)
 
             AcknowledgeType type = isKept ? AcknowledgeType.Renew
                 : value is null ? AcknowledgeType.Gap
-                : value % PoisonEvery == 0 || client.Chance(releasedPercent) ? AcknowledgeType.Release
+                : (value % PoisonEvery == 0 && !group.IsRepaired) || client.Chance(releasedPercent) ? AcknowledgeType.Release
                 : value % RejectEvery == 0 ? AcknowledgeType.Reject
                 : AcknowledgeType.Accept;
             if (!isKept)

@@ -9,7 +9,7 @@ internal enum QueueAnomaly
     /// <summary>A record was delivered after its accept or reject had been confirmed.</summary>
     Returned,
 
-    /// <summary>The start offset passed a record that was neither accepted, rejected nor exhausted.</summary>
+    /// <summary>The start offset passed a record that was neither accepted, rejected nor at a limit that the group has set.</summary>
     Skipped,
 
     /// <summary>A delivery count is above the limit, or above the number of deliveries so far.</summary>

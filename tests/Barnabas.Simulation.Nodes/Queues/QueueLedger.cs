@@ -50,7 +50,7 @@ internal sealed class QueueLedger(World world, QueuePlan plan)
         int epoch = ShareCall.EpochOf(call.Process, partition);
 
         // A leader confirms whatever is below its start offset. Retention moves that without a write, and so does the last expiry of a lock.
-        if (epoch < 0 || offset < partition.MayStartAt() || (record.HighestCount >= plan.DeliveryLimit && !(held?.Until > world.Now)))
+        if (epoch < 0 || offset < partition.MayStartAt() || (record.HighestCount >= plan.LastDelivery && !(held?.Until > world.Now)))
         {
             return;
         }
@@ -83,9 +83,9 @@ internal sealed class QueueLedger(World world, QueuePlan plan)
         record.Deliveries++;
         (record.HighestCount, record.DeliveredIn) = (Math.Max(record.HighestCount, count), Math.Max(record.DeliveredIn, epoch));
         _firstDelivered[partition] = Math.Min(offset, _firstDelivered.GetValueOrDefault(partition, offset));
-        if (count < 1 || count > Math.Min(record.Deliveries, plan.DeliveryLimit))
+        if (count < 1 || count > Math.Min(record.Deliveries, plan.LastDelivery))
         {
-            Report(QueueAnomaly.WrongCount, $"{call} gets {partition}@{offset} with count {count} of {plan.DeliveryLimit} in delivery {record.Deliveries}");
+            Report(QueueAnomaly.WrongCount, $"{call} gets {partition}@{offset} with count {count} of {plan.LastDelivery} in delivery {record.Deliveries}");
         }
 
         // Acquiring is never written, so a deposed leader may deliver what its successor has settled. A slow response may predate the accept.
@@ -124,8 +124,14 @@ internal sealed class QueueLedger(World world, QueuePlan plan)
         }
     }
 
-    public void OnDropReported(SourcePartition partition, long first, long count)
+    /// <summary>A broker says that it has dropped records, perhaps because of a delivery limit.</summary>
+    public void OnDropReported(SourcePartition partition, long first, long count, bool blamesLimit)
     {
+        if (blamesLimit && plan.LastDelivery == int.MaxValue)
+        {
+            Report(QueueAnomaly.Skipped, $"{partition}@{first} was given up at a delivery limit that nobody has set");
+        }
+
         for (long offset = first; offset < first + count; offset++)
         {
             HistoryOf(partition, offset).IsReported = true;
@@ -172,7 +178,7 @@ internal sealed class QueueLedger(World world, QueuePlan plan)
         record.Rejects += type == AcknowledgeType.Reject ? change : 0;
     }
 
-    private bool MayBeDead(RecordHistory record) => record.Rejects > 0 || record.HighestCount >= plan.DeliveryLimit;
+    private bool MayBeDead(RecordHistory record) => record.Rejects > 0 || record.HighestCount >= plan.LastDelivery;
 
     /// <summary>Returns the records that the group has to finish.</summary>
     private IEnumerable<(long Offset, RecordHistory Record)> Owed(SourcePartition partition)

@@ -34,4 +34,7 @@ internal enum QueueMistake
 
     /// <summary>A group without dead letters archives rejected records without reporting them.</summary>
     DropsSilently,
+
+    /// <summary>A group without a delivery limit gives a record up after five deliveries.</summary>
+    GivesUpByDefault,
 }

@@ -6,11 +6,17 @@ internal sealed record QueuePlan(string Group)
     public const int HeartbeatMs = 500;
     public const int SessionMs = 3000;
 
+    private const int LimitWithDeadLetters = 5;
+
     public int Members { get; init; }
 
     public int LockMs { get; init; }
 
-    public int DeliveryLimit { get; init; }
+    /// <summary>Null leaves <c>share.delivery.count.limit</c> unset.</summary>
+    public int? DeliveryLimit { get; init; }
+
+    /// <summary>The delivery after which a record may be given up. By default that is none.</summary>
+    public int LastDelivery => DeliveryLimit ?? (HasDeadLetters ? LimitWithDeadLetters : int.MaxValue);
 
     public int MaxRecordLocks { get; init; }
 
@@ -25,12 +31,16 @@ internal sealed record QueuePlan(string Group)
 
     public bool CopiesRecords { get; init; }
 
-    public string Backoff { get; init; } = "off";
+    /// <summary>Null leaves <c>share.release.backoff.mode</c> unset.</summary>
+    public string? Backoff { get; init; }
 
-    public Dictionary<string, string> Configs => new()
+    public Dictionary<string, string> Configs => Settings.Where(static pair => pair.Value is not null)
+        .ToDictionary(static pair => pair.Key, static pair => pair.Value!);
+
+    private Dictionary<string, string?> Settings => new()
     {
         ["share.record.lock.duration.ms"] = $"{LockMs}",
-        ["share.delivery.count.limit"] = $"{DeliveryLimit}",
+        ["share.delivery.count.limit"] = DeliveryLimit is null ? null : $"{DeliveryLimit}",
         ["share.partition.max.record.locks"] = $"{MaxRecordLocks}",
         ["share.isolation.level"] = ReadsCommitted ? "read_committed" : "read_uncommitted",
         ["share.auto.offset.reset"] = StartsAtLatest ? "latest" : "earliest",
@@ -45,13 +55,13 @@ internal sealed record QueuePlan(string Group)
     {
         Members = random.Next(1, 6),
         LockMs = random.Next(1000, 4000),
-        DeliveryLimit = random.Next(2, 8),
+        DeliveryLimit = random.Next(2, 14) is < 8 and var limit ? limit : null,
         MaxRecordLocks = random.Next(2) == 0 ? 100 : 2000,
         ReadsCommitted = random.Next(4) > 0,
         StartsAtLatest = random.Next(4) == 0,
-        HasDeadLetters = random.Next(3) > 0,
+        HasDeadLetters = random.Next(2) > 0,
         CopiesRecords = random.Next(2) == 0,
-        Backoff = random.Next(4) switch { 0 => "fixed", 1 => "exponential", _ => "off" },
+        Backoff = random.Next(4) switch { 0 => "fixed", 1 => "off", _ => null },
     };
 
     /// <summary>Adds the brokers' settings. The default intervals are longer than a run.</summary>

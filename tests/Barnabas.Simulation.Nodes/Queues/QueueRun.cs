@@ -44,7 +44,7 @@ internal sealed class QueueRun
         QueuePlan.DrawProperties(_settings.Properties, random);
         QueuePlan[] plans = mistake == QueueMistake.None
             ? [.. new[] { "mailers", "billers" }.Take(random.Next(1, 3)).Select(group => QueuePlan.Draw(group, random))]
-            : [QueuePlan.Draw("mailers", random) with { Members = 4, DeliveryLimit = 5, ReadsCommitted = true, HasDeadLetters = mistake != QueueMistake.DropsSilently }];
+            : [PlanFor(mistake, random)];
         TopicPlan jobs = QueueSources.DrawJobs(_settings, random);
         TopicPlan[] topics = [jobs, StateTopic, DeadLetterReader.Topic, .. TopicPlan.OfCoordinators(_settings)];
         _world.Trace.Line(0, "world", $"seed {seed}, {_settings}, {jobs}, {string.Join<QueuePlan>(", ", plans)}");
@@ -69,6 +69,14 @@ internal sealed class QueueRun
         QueueMistake.None => new FeatureDraw(draw.With | Features.ShortTimeouts, draw.Without | Unused).Of(seed),
         QueueMistake.IgnoresIsolation => Features.ShortTimeouts | Features.Transactions,
         _ => Features.ShortTimeouts | Features.Crashes,
+    };
+
+    private static QueuePlan PlanFor(QueueMistake mistake, Random random) => QueuePlan.Draw("mailers", random) with
+    {
+        Members = 4,
+        DeliveryLimit = mistake == QueueMistake.GivesUpByDefault ? null : 5,
+        ReadsCommitted = true,
+        HasDeadLetters = mistake is not (QueueMistake.DropsSilently or QueueMistake.GivesUpByDefault),
     };
 
     private IApiHandler Decorate(Process process, IApiHandler real)
@@ -108,7 +116,13 @@ internal sealed class QueueRun
         _sources.Start(Recovery);
         foreach (ShareGroup group in _groups)
         {
-            group.Configure((_mistake == QueueMistake.IgnoresIsolation ? group.Plan with { ReadsCommitted = false } : group.Plan).Configs);
+            QueuePlan applied = _mistake switch
+            {
+                QueueMistake.IgnoresIsolation => group.Plan with { ReadsCommitted = false },
+                QueueMistake.GivesUpByDefault => group.Plan with { DeliveryLimit = 5 },
+                _ => group.Plan,
+            };
+            group.Configure(applied.Configs);
         }
 
         if (!_world.RunFor(Recovery, () => deadLetters.HasTopic && Array.TrueForAll(_groups, static group => group.IsConfigured)))

@@ -27,6 +27,9 @@ internal sealed class ShareGroup(QueueLedger ledger, QueueSources sources, Machi
     /// <summary>Set it when the members have to behave. They still reject records, and release the poison ones.</summary>
     public bool IsCalm { get; set; }
 
+    /// <summary>Whether poison records succeed. Without a limit they stay in the queue, so they do after the last write.</summary>
+    public bool IsRepaired => Plan.LastDelivery == int.MaxValue && _drainsSinceMs != long.MaxValue;
+
     public SourcePartition Find(Guid topicId, int index) => sources.Partitions.First(partition => partition.TopicId == topicId && partition.Index == index);
 
     public bool Misbehaves(Client client, int percent) => !IsCalm && client.Chance(percent);

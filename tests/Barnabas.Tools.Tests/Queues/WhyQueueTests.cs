@@ -32,7 +32,7 @@ public sealed class WhyQueueTests
 
         await consumer.CommitAsync();
         const string Holder =
-            @"offset 0 holds the queue up .* is held by member \S+ \(client red\\u001b\[31m at 127.0.0.1\) in delivery 1 of 5; its lock expires in";
+            @"offset 0 holds the queue up .* is held by member \S+ \(client red\\u001b\[31m at 127.0.0.1\) in delivery 1; its lock expires in";
         int leader = (await cluster.LeaderAsync(new("mail", 0))).Id;
         await using var client = new ClusterClient(new AdminOptions { BootstrapServers = cluster.BootstrapServers }, new Random(1));
         await client.RequireBrokersAsync(default);

@@ -28,6 +28,7 @@ interface QueueTotals {
     inFlight: number;
     deadLetters: number;
     isHeldUp: boolean;
+    isFailing: boolean;
     hasProblem: boolean;
 }
 
@@ -110,6 +111,8 @@ function QueueTable({ groups }: { groups: GroupSummary[] }) {
             <Badge tone="bad">Dead letters fail</Badge>
         ) : totals.get(group.name)?.isHeldUp ? (
             <Badge tone="warn">Held up</Badge>
+        ) : totals.get(group.name)?.isFailing ? (
+            <Badge tone="warn">Jobs fail</Badge>
         ) : (
             stateColumn.cell(group)
         );

@@ -23,6 +23,8 @@ interface SharePartition {
     isHeldUp: boolean;
     /** What the record at the start offset waits for. */
     oldest: string | null;
+    /** How many jobs keep failing, and for how long. */
+    failing: string | null;
     problem: string | null;
 }
 
@@ -84,6 +86,7 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
             <Lines tone="bad" lines={deadLetterWarning ? [`${deadLetterWarning[0].toUpperCase()}${deadLetterWarning.slice(1)}.`] : []} />
             <Lines tone="bad" lines={lines((row) => row.problem)} most={mostLines} />
             <Lines tone="warn" lines={lines((row) => row.isHeldUp && row.oldest)} most={mostLines} />
+            <Lines tone="warn" lines={lines((row) => row.failing)} most={mostLines} />
             <Facts
                 facts={{
                     Lag: lags.length ? figure(lag) : <NoCommits />,

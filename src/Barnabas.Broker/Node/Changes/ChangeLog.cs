@@ -40,6 +40,9 @@ internal sealed partial class ChangeLog(ILogger logger, ChangeHistory? history =
         AuditRefusals(context, request.ApiKey, response, context.Change!.Before);
     }
 
+    /// <summary>For a request that is not one of Kafka's APIs.</summary>
+    public void OnChanged(RequestContext context, Change change) => Write(context, context.ApiKey, [change]);
+
     public void OnChangingLogLevels(RequestContext context) =>
         Write(context, context.ApiKey, [new Change(ErrorCode.None, "changed the log levels of this node")]);
 

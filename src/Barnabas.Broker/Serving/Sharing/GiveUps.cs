@@ -34,12 +34,13 @@ internal sealed partial class GiveUps(NodeHistory history, TimeProvider time, IL
         var (label, cause) = records.Reason switch
         {
             GiveUpReason.Rejected => ("rejected", "rejected by a consumer"),
+            GiveUpReason.Operator => ("operator", "given up by an operator"),
             GiveUpReason.DeliveryLimit => ("delivery_limit", "share.delivery.count.limit was reached"),
             _ => ("expired", "deleted from the topic before being settled"),
         };
         string remedy = (isDeadLetter, records.Reason) switch
         {
-            (true, _) => "",
+            (true, _) or (_, GiveUpReason.Operator) => "",
             (_, GiveUpReason.Expired) => ". Add consumers, or raise the topic's retention",
             _ => ". To keep such records, set the group's errors.deadletterqueue.topic.name",
         };

@@ -30,9 +30,7 @@ internal sealed class ShareAcknowledgeHandler(ShareSessions sessions, SharingCon
         }
 
         var acknowledgements = new RequestAcknowledgements(request);
-        var (isPaused, writesDeadLetters) = SharePauseField.In(request.UnknownTaggedFields);
-        session!.Holder.IsPaused = isPaused == true;
-        session.Holder.WritesDeadLetters = writesDeadLetters;
+        session!.Holder.IsPaused = SharePauseField.In(request.UnknownTaggedFields).IsPaused == true;
         context.ReleaseBody();
         acknowledgements.Begin(context, session!, sharing);
         if (request.ShareSessionEpoch == ShareSessions.FinalEpoch)

@@ -26,7 +26,7 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
     {
         long began = sharing.Time.GetTimestamp();
         var acknowledgements = new RequestAcknowledgements(request);
-        var (isPaused, writesDeadLetters) = SharePauseField.In(request.UnknownTaggedFields);
+        bool? isPaused = SharePauseField.In(request.UnknownTaggedFields).IsPaused;
         context.ReleaseBody();
         var error = Admit(context, request, acknowledgements.Partitions.Count > 0, out var session);
         if (error.IsFailure)
@@ -43,12 +43,11 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
         }
 
         session!.Holder.IsPaused = isPaused == true;
-        session.Holder.WritesDeadLetters = writesDeadLetters;
         acknowledgements.Begin(context, session!, sharing);
         var response = new ShareFetchResponse
         {
             ThrottleTimeMs = context.Quotas?.FetchDelayMs ?? 0,
-            UnknownTaggedFields = SharePauseField.Of(isPaused, writesDeadLetters),
+            UnknownTaggedFields = SharePauseField.Of(isPaused, writesDeadLetters: false),
         };
 
         // A request that only acknowledges, or changes the session, sets one of these limits to 0.

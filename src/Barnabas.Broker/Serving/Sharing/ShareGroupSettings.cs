@@ -18,12 +18,15 @@ internal sealed class ShareGroupSettings
     {
         _own = own;
         int backoffMs = Read(GroupConfigs.ShareReleaseBackoffMs);
+        bool hasDeadLetters = DeadLetterSettings.TopicIn(own) is not null;
+        bool hasLimit = own.ContainsKey(GroupConfigs.ShareDeliveryCountLimit.Name) || broker.IsSet(SharingConfigs.GroupShareDeliveryCountLimit);
         Partition = new()
         {
             LockDurationMs = Bounded(GroupConfigs.ShareRecordLockDurationMs),
             DeliveryLimit = Bounded(GroupConfigs.ShareDeliveryCountLimit),
+            GivesUp = hasLimit || hasDeadLetters,
             MaxInFlight = Bounded(GroupConfigs.SharePartitionMaxRecordLocks),
-            HasDeadLetters = DeadLetterSettings.TopicIn(own) is not null,
+            HasDeadLetters = hasDeadLetters,
             AllowsRenewal = Read(GroupConfigs.ShareRenewAcknowledgeEnable),
             Backoff = Read(GroupConfigs.ShareReleaseBackoffMode) switch
             {

@@ -155,12 +155,29 @@ internal sealed class SharePartitionHost
         }
     }
 
+    /// <inheritdoc cref="SharePartition.PutOffRetry"/>
+    public bool PutOffRetry()
+    {
+        lock (_gate)
+        {
+            return _leader.PutOffRetry(ReadableEnd);
+        }
+    }
+
     public bool HasLocksOf(LockHolder holder)
     {
         lock (_gate)
         {
             return _leader.HasLocksOf(holder);
         }
+    }
+
+    /// <inheritdoc cref="SharePartitionLeader.FindFailing"/>
+    public FoundJobs FindFailing((long First, long Last)[] chosen, bool givesUp)
+    {
+        FoundJobs found = default;
+        Apply(leader => found = leader.FindFailing(chosen, givesUp));
+        return found;
     }
 
     /// <summary>Returns null unless the state is loaded.</summary>
@@ -313,7 +330,7 @@ internal sealed class SharePartitionHost
     {
         // An attempt may end at once, and the next must not deepen the stack.
         await _context.Threads.Yield().ConfigureAwait(false);
-        var reason = range.IsRejected ? DeadLetterReason.Rejected : DeadLetterReason.DeliveryLimitReached;
+        var reason = range.Reason == GiveUpReason.DeliveryLimit ? DeadLetterReason.DeliveryLimitReached : DeadLetterReason.Rejected;
         var letters = new DeadLetterRange(Key, range.First, range.Last, range.DeliveryCount, reason);
         var outcome = await _context.Calls.UntilStopping(_context.DeadLetters.WriteAsync(letters)).ConfigureAwait(false);
         long last = Math.Clamp(outcome.NextOffset - 1, range.First - 1, range.Last);

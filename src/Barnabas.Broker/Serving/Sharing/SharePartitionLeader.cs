@@ -110,6 +110,9 @@ internal sealed class SharePartitionLeader(int leaderEpoch)
     public DeliveryPlan? Plan(int maxRecords, bool hasCompany) =>
         Phase == LeaderPhase.Serving ? _state!.Plan(_inputs.ReadableEnd, maxRecords, hasCompany) : null;
 
+    /// <inheritdoc cref="SharePartition.PutOffRetry"/>
+    public bool PutOffRetry(long readableEnd) => _state?.PutOffRetry(readableEnd) == true;
+
     /// <summary>Returns null unless the leader is serving.</summary>
     public List<Delivery>? Acquire(
         LockHolder holder, long readFrom, ReadOnlySpan<LogBatch> batches, Demand demand, long nowMs, out bool isLast)
@@ -123,7 +126,7 @@ internal sealed class SharePartitionLeader(int leaderEpoch)
         _fetches.Version++;
         var deliveries =
             _state!.Acquire(holder, readFrom, batches, demand.MaxRecords, demand.RoundsUp, nowMs, demand.HasCompany);
-        isLast = deliveries is [var only] && only.DeliveryCount >= _state.Settings.DeliveryLimit;
+        isLast = deliveries is [var first, ..] && first.DeliveryCount >= _state.Settings.DeliveryLimit;
         return deliveries;
     }
 
@@ -163,6 +166,26 @@ internal sealed class SharePartitionLeader(int leaderEpoch)
     public QueueStatus? Describe(SharePartitionKey key, string topic, long nowMs) =>
         _state is null ? null : QueueStatuses.Of(key.GroupId, topic, key.Partition, _state, _deadLetters, nowMs);
 
+    /// <summary>Returns the records that keep failing among sorted offsets, and gives them up if asked to.</summary>
+    public FoundJobs FindFailing((long First, long Last)[] chosen, bool givesUp)
+    {
+        var unchanged = Task.FromResult(Failure);
+        if (Phase != LeaderPhase.Serving)
+        {
+            return new FoundJobs([], IsComplete: false, unchanged);
+        }
+
+        var jobs = FailingRecords.Among(_state!, chosen);
+        if (!givesUp)
+        {
+            return new FoundJobs(jobs, IsComplete: true, unchanged);
+        }
+
+        bool isComplete = jobs.RemoveAll(static range => range.Next is not null) == 0;
+        _state!.Abandon(jobs);
+        return new FoundJobs(jobs, isComplete, jobs.Count > 0 ? _writes.AwaitNext() : unchanged);
+    }
+
     public void OnLoaded(ShareStateResult stored)
     {
         if (stored.Error != ErrorCode.None)
@@ -172,7 +195,7 @@ internal sealed class SharePartitionLeader(int leaderEpoch)
         else if (Phase == LeaderPhase.Loading)
         {
             Phase = LeaderPhase.Serving;
-            _state = new SharePartition(stored.StartOffset, stored.Batches, _inputs.Settings);
+            _state = new SharePartition(stored.StartOffset, stored.Batches, _inputs.Settings, _inputs.NowMs);
             _state.FollowLogStart(_inputs.LogStart);
             _writes.OnLoaded(stored);
             _fetches.Version++;

@@ -255,7 +255,7 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
         return !partition.Error.IsFailure;
     }
 
-    /// <summary>Returns whether to plan again, because the records have gone to another member or have been archived.</summary>
+    /// <summary>Returns whether to plan again, because the records have gone to another member, have been archived, or are put off.</summary>
     private bool TryAcquire(PolledPartition partition, in ReadPlan plan)
     {
         var batches = _batches ??= [];
@@ -268,6 +268,12 @@ internal sealed class SharePoll(RequestContext request, ShareSession session, Sh
         };
         var read = ShareLogReader.Read(source, plan, bounds, batches);
         _awaitsLoad |= read is { AwaitsStore: true, Error: ErrorCode.None };
+        if ((read.AwaitsStore || read.Error != ErrorCode.None) && partition.Leader.PutOffRetry())
+        {
+            // A record that has waited for long may be in the object store, or on a damaged part of the disk.
+            return true;
+        }
+
         partition.StoreError = read.AwaitsStore ? read.Error : ErrorCode.None;
         if (read.AwaitsStore)
         {

@@ -21,6 +21,7 @@ internal sealed class SharingPart : BackgroundPart
     private readonly SharingContext _context;
     private readonly SharePartitions _partitions;
     private readonly ShareSessions _sessions;
+    private readonly FailingJobsHandler _failingJobs;
 
     public SharingPart(
         NodeContext node, MetadataPart metadata, PartitionTable partitions, DiskThreads disk, ShareStatePart state, IDeadLetterWriter deadLetters)
@@ -34,7 +35,9 @@ internal sealed class SharingPart : BackgroundPart
         };
         _partitions = new(_context);
         _sessions = new(_partitions, _context);
+        _failingJobs = new FailingJobsHandler(_partitions, _context, node.Changes);
         node.History.Queues = _partitions.Describe;
+        node.Checks.AddInstant("the queues", inspection => FailingJobsCheck.Run(inspection, _partitions.Describe(null)));
         Subscribers = [new DeadLetterRecovery(node.Id, _partitions, _context, Tasks)];
     }
 
@@ -47,6 +50,8 @@ internal sealed class SharingPart : BackgroundPart
             ? []
             : [new ShareFetchHandler(_sessions, _context, hints, Tasks.Stopping), new ShareAcknowledgeHandler(_sessions, _context, hints)];
     }
+
+    public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) => site.IsOfController ? [] : [_failingJobs];
 
     public override void DeclareMetrics(Instruments instruments)
     {

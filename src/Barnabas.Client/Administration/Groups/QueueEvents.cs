@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.History;
 
 namespace Barnabas.Client.Administration.Groups;
@@ -61,7 +62,7 @@ internal static class QueueEvents
     public static string? Head(QueueStatus queue, ConsumerGroupDescription? group)
     {
         string seconds = (Math.Max(0, queue.RemainingMs) / 1000.0).ToString("0.# s", CultureInfo.InvariantCulture);
-        string delivery = $"delivery {queue.DeliveryCount} of {queue.DeliveryLimit}";
+        string delivery = queue.GivesUp ? $"delivery {queue.DeliveryCount} of {queue.DeliveryLimit}" : $"delivery {queue.DeliveryCount}";
         string? state = queue.Head switch
         {
             QueueHead.Acquired => $"is held by {HolderOf(queue, group)} in {delivery}; its lock expires in {seconds}",
@@ -73,6 +74,7 @@ internal static class QueueEvents
             _ => null,
         };
         return state is null ? null
+            : queue.IsCrowded ? $"too many records have failed, so new ones wait; the oldest, offset {queue.StartOffset}, {state}"
             : queue.IsFull ? $"offset {queue.StartOffset} holds the queue up (share.partition.max.record.locks is reached): it {state}"
             : $"the oldest unsettled record, offset {queue.StartOffset}, {state}";
     }
@@ -80,6 +82,18 @@ internal static class QueueEvents
     /// <summary>Says why dead letters cannot be written, or returns null if they can.</summary>
     public static string? Problem(QueueStatus queue) =>
         queue.DeadLetterProblem is { } problem ? $"dead letters cannot be written, and are retried: {HistoryText.Printable(problem)}" : null;
+
+    /// <summary>Says how many jobs keep failing and for how long, or returns null if none does.</summary>
+    public static string? Failing(QueueStatus queue)
+    {
+        string time = Wording.Duration(queue.FailingMs / 1000);
+        return queue.Failing switch
+        {
+            0 => null,
+            1 => $"1 job keeps failing, for {time}; see barnabas jobs list",
+            _ => $"{Wording.Count(queue.Failing, "job")} keep failing, the oldest for {time}; see barnabas jobs list",
+        };
+    }
 
     private static IEnumerable<string> Sentences(QueueStatus queue, long? lag, ConsumerGroupDescription? group, bool isReported)
     {
@@ -97,7 +111,7 @@ internal static class QueueEvents
             queue.DeadLetters > 0 ? $"{DeadLetters(queue.DeadLetters)} written" : null,
             group is { Members.IsEmpty: true } ? "and the group has no members" : null,
         ];
-        return new[] { string.Join(", ", figures.OfType<string>()), Head(queue, group), Problem(queue) }.OfType<string>();
+        return new[] { string.Join(", ", figures.OfType<string>()), Head(queue, group), Failing(queue), Problem(queue) }.OfType<string>();
     }
 
     private static string DeadLetters(long count) => count == 1 ? "1 dead letter" : $"{count} dead letters";

@@ -64,7 +64,8 @@ internal static class GroupConfigs
         Theme.Int("share.delivery.count.limit", Medium, ClusterWide).Default(5).AtLeast(2)
             .From(SharingConfigs.GroupShareDeliveryCountLimit).NotBelow(SharingConfigs.GroupShareMinDeliveryCountLimit)
             .NotAbove(SharingConfigs.GroupShareMaxDeliveryCountLimit).ActedOn()
-            .Doc("How often a record is delivered before the group gives up on it.");
+            .Doc("How often a record is delivered before the group gives up on it. "
+                + "The default applies only to a group with a dead-letter topic.");
 
     public static readonly ConfigKey<int> ShareHeartbeatIntervalMs =
         Theme.Int("share.heartbeat.interval.ms", Medium, ClusterWide).Default(5000).AtLeast(1)
@@ -93,7 +94,7 @@ internal static class GroupConfigs
             .Doc("How long an acquired record stays locked.");
 
     public static readonly ConfigKey<string> ShareReleaseBackoffMode =
-        Theme.String("share.release.backoff.mode", Medium, ClusterWide).Default("off")
+        Theme.String("share.release.backoff.mode", Medium, ClusterWide).Default("exponential")
             .OneOf("off", "fixed", "exponential").Internal().ActedOn()
             .Doc("Whether a record waits before it is delivered again, and whether the wait doubles each time (KIP-1395).");
 

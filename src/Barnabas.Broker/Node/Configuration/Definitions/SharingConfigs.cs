@@ -79,7 +79,8 @@ internal static class SharingConfigs
 
     public static readonly ConfigKey<int> GroupShareDeliveryCountLimit =
         Theme.Int("group.share.delivery.count.limit", Medium).Default(5).Between(2, 10).ActedOn()
-            .Doc("How often a record is delivered before the group gives up on it.");
+            .Doc("How often a record is delivered before the group gives up on it. "
+                + "The default applies only to groups with a dead-letter topic.");
 
     public static readonly ConfigKey<int> GroupShareMinDeliveryCountLimit =
         Theme.Int("group.share.min.delivery.count.limit", Medium).Default(2).Between(2, 5).ActedOn()
