@@ -47,7 +47,8 @@ public sealed class ShopSampleTests
             ],
             (await MailsAsync()).OrderBy(static mail => mail[0]));
         Assert.Equal("a piano", Assert.Single(await OrdersAsync(), static order => order.Status == OrderStatus.Declined).Item);
-        Assert.Equal("bob@busy.example", (await FirstAsync("payments.mail.retry-1")).Key);
+        var retries = new TopicPartition("payments.mail.retry-1", 0);
+        Assert.Equal(1, (await kafka.Admin.ListConsumerGroupOffsetsAsync("mail"))[retries].Value?.Offset);
         var dead = await FirstAsync("payments.mail.dead-letter");
         Assert.Equal(("nobody", "System.FormatException"), (dead.Key, dead.Headers.GetText("barnabas-exception-type")));
 

@@ -17,7 +17,7 @@ internal sealed class Entry(string value, string topic, Behaviour behaviour)
     /// <summary>Whether it was deleted before anybody read it, so that a warning is all that can be asked for.</summary>
     public bool HasExpired { get; set; }
 
-    /// <summary>Whether nobody can get it at the moment: its topic was deleted, or its partition is offline.</summary>
+    /// <summary>Whether nobody can get it at the moment: its topic was deleted, its partition is offline, or its dead letter is refused.</summary>
     public bool IsOutOfReach { get; set; }
 
     public ConcurrentDictionary<string, int> Attempts { get; } = [];

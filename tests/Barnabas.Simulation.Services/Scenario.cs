@@ -37,6 +37,7 @@ internal sealed class Scenario(World world)
                 Step.Outage => OutageAsync,
                 Step.Crash => CrashAsync,
                 Step.Hold => HoldAsync,
+                Step.Wait => WaitAsync,
                 Step.Drop => () => world.SendAsync("mails", 1, Behaviour.Crashes),
                 _ => ShareAsync,
             });
@@ -70,6 +71,10 @@ internal sealed class Scenario(World world)
         var audit = new NewTopic("audit") { Assignments = _keepsLeader ? [[1, 3], [1, 2]] : [[3], [1]] };
         (await Kafka.Admin.CreateTopicsAsync([audit])).EnsureSuccess();
         await Kafka.ConfigureGroupAsync("mailers", ("share.delivery.count.limit", "2"), ("share.auto.offset.reset", "latest"));
+        foreach (string group in new[] { "workers", "mailers" })
+        {
+            await Kafka.ConfigureGroupAsync(group, ("share.release.backoff.ms", "100"), ("share.release.backoff.max.ms", "1000"));
+        }
 
         // These jobs are older than their queue's group.
         await world.SendAsync("jobs", Some());
@@ -240,26 +245,59 @@ internal sealed class Scenario(World world)
         await world.SendAsync("jobs", 1, Behaviour.Crashes);
     }
 
-    /// <summary>A job has crashed its way to its last delivery, and its dead letter is refused through several more crashes.</summary>
+    /// <summary>
+    /// Under a delivery limit, one job has crashed its way to its last delivery and another has failed. Their dead letters are
+    /// refused through several more crashes.
+    /// </summary>
     private async Task HoldAsync()
     {
         await world.AccountedForAsync();
-        await LimitAsync(100);
-        await world.SendAsync("jobs", 1, Behaviour.Crashes);
+        await AlterAsync(ConfigResource.Group("workers"), ConfigAlteration.Set("share.delivery.count.limit", "5"));
+
+        // A new instance knows the limit at once. A second one could crash just as it gets the last delivery, which ends the job.
+        await world.StopInstancesAsync();
+        await world.StartInstancesAsync(1);
+        await RefuseDeadLettersAsync(Behaviour.Crashes, Behaviour.Fails);
+        await AlterAsync(ConfigResource.Group("workers"), ConfigAlteration.Delete("share.delivery.count.limit"));
+        await world.StartInstancesAsync(_instances);
+    }
+
+    /// <summary>Without a limit, more jobs fail than there are workers, and wait in the queue for their dead letters.</summary>
+    private async Task WaitAsync()
+    {
+        await world.AccountedForAsync();
+        await RefuseDeadLettersAsync([.. Enumerable.Repeat(Behaviour.Fails, _instances + 1)]);
+    }
+
+    /// <summary>The other jobs must go on meanwhile, and the refused ones must arrive in the end.</summary>
+    private async Task RefuseDeadLettersAsync(params Behaviour[] behaviours)
+    {
+        var letters = ConfigResource.Topic("jobs.workers.dead-letter");
+        await AlterAsync(letters, ConfigAlteration.Set("max.message.bytes", "100"));
+        List<Entry> refused = [];
+        foreach (Behaviour behaviour in behaviours)
+        {
+            refused.AddRange(await world.SendAsync("jobs", 1, behaviour));
+            refused[^1].IsOutOfReach = true;
+            await world.DegradedAsync($"cannot write to {letters.Name}");
+        }
+
         for (int crash = 0; crash < 2; crash++)
         {
-            await world.DegradedAsync("cannot write to jobs.workers.dead-letter");
+            await world.DegradedAsync($"cannot write to {letters.Name}");
+            await world.SendAsync("jobs", Some());
+            await world.AccountedForAsync();
             await Task.WhenAll(world.Instances.Select(static instance => instance.KillAsync()));
         }
 
-        await LimitAsync(1_000_000);
-
-        async Task LimitAsync(int bytes) => (await Kafka.Admin.IncrementalAlterConfigsAsync(
-            new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
-            {
-                [ConfigResource.Topic("jobs.workers.dead-letter")] = [ConfigAlteration.Set("max.message.bytes", $"{bytes}")],
-            })).EnsureSuccess();
+        await AlterAsync(letters, ConfigAlteration.Set("max.message.bytes", "1000000"));
+        refused.ForEach(static entry => entry.IsOutOfReach = false);
+        await world.AccountedForAsync();
     }
+
+    private async Task AlterAsync(ConfigResource resource, ConfigAlteration change) =>
+        (await Kafka.Admin.IncrementalAlterConfigsAsync(
+            new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> { [resource] = [change] })).EnsureSuccess();
 
     /// <summary>Every instance has to get jobs, although their topic has only one partition.</summary>
     private Task ShareAsync()

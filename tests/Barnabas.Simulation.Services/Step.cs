@@ -14,6 +14,7 @@ internal enum Step
     Outage,
     Crash,
     Hold,
+    Wait,
     Drop,
     Share,
 }

@@ -61,8 +61,9 @@ internal static partial class ConsumerServiceLog
     [LoggerMessage(18, LogLevel.Warning, "The host waits no longer for the consumer of {Topics}. Unfinished records will be delivered again.")]
     public static partial void OutOfTime(ILogger logger, Exception failure, string topics);
 
-    [LoggerMessage(19, LogLevel.Warning, "The {Setting} of {Topic} cannot be read, so its retry and dead-letter topics get the broker's default: {Reason}")]
-    public static partial void ReplicationUnknown(ILogger logger, string setting, string topic, string reason);
+    [LoggerMessage(19, LogLevel.Warning, "The settings of {Topic} cannot be read, so its retry and dead-letter topics get the brokers' "
+        + "default retention and size limit: {Reason}")]
+    public static partial void SettingsUnknown(ILogger logger, string topic, string reason);
 
     [LoggerMessage(20, LogLevel.Warning, "The topic {Topic} cannot be replicated like its source topic, so it gets the broker's default replication: {Reason}")]
     public static partial void ReplicationRefused(ILogger logger, string topic, string reason);
@@ -70,8 +71,32 @@ internal static partial class ConsumerServiceLog
     [LoggerMessage(70, LogLevel.Warning, "The topic {Topic} was refused, and is tried without the retention of its source topic: {Reason}")]
     public static partial void RetentionRefused(ILogger logger, string topic, string reason);
 
+    [LoggerMessage(71, LogLevel.Information, "{Topic} has no delay in RetryTopicDelays any more. The service reads it until you delete it.")]
+    public static partial void ReadsRetiredTopic(ILogger logger, string topic);
+
+    [LoggerMessage(72, LogLevel.Warning, "The service may not read its earlier retry topic {Topic}, so records there are not handled. "
+        + "Allow Read on it and restart the service, or delete the topic.")]
+    public static partial void RetiredTopicForbidden(ILogger logger, string topic);
+
+    [LoggerMessage(73, LogLevel.Information, "Set retention.ms={Ms} for {Topic}, so that its records outlast their delay of {Delay}.")]
+    public static partial void RetentionRaised(ILogger logger, string topic, string ms, TimeSpan delay);
+
+    [LoggerMessage(74, LogLevel.Warning, "{Topic} keeps its records for only {Retention}, so they are retried after {Shortened} instead of "
+        + "{Delay}. Raise its retention.ms, and restart the service. {Reason}")]
+    public static partial void DelayShortened(ILogger logger, string topic, TimeSpan retention, TimeSpan shortened, TimeSpan delay, string reason);
+
+    [LoggerMessage(75, LogLevel.Information, "The handled records of {Topic} cannot be deleted, so they stay until their retention ends: {Reason}")]
+    public static partial void SweepRefused(ILogger logger, string topic, string reason);
+
+    [LoggerMessage(76, LogLevel.Debug, "Handled records of the retry and redrive topics were not deleted this time.")]
+    public static partial void NotSwept(ILogger logger, Exception failure);
+
     [LoggerMessage(21, LogLevel.Warning, "Attempt {Attempt} to handle {Partition}@{Offset} failed. It is released in {Pause}.")]
     public static partial void RecordReleased(ILogger logger, Exception failure, int attempt, TopicPartition partition, long offset, TimeSpan pause);
+
+    [LoggerMessage(77, LogLevel.Error, "Attempt {Attempt} to handle {Partition}@{Offset} failed. The job waits in the queue, "
+        + "because its dead letter cannot be written: {Reason}")]
+    public static partial void RecordLeftInQueue(ILogger logger, Exception failure, int attempt, TopicPartition partition, long offset, string reason);
 
     [LoggerMessage(22, LogLevel.Error, "Attempt {Attempt} to handle {Partition}@{Offset} failed. The record is rejected.")]
     public static partial void RecordRejected(ILogger logger, Exception failure, int attempt, TopicPartition partition, long offset);

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Producing.Transactions;
 using Barnabas.Threading;
@@ -104,7 +105,8 @@ public sealed record ConsumerServiceOptions
     /// </summary>
     /// <remarks>
     /// Retry topics are read from their beginning. A new delay also applies to waiting records, of which each partition
-    /// keeps up to one poll in memory. The delay does not count as a wait in the health check.
+    /// keeps up to one poll in memory. The delay does not count as a wait in the health check. The topic of a removed delay
+    /// is read for as long as it exists.
     /// </remarks>
     public IReadOnlyList<TimeSpan> RetryTopicDelays { get; init; } = [];
 
@@ -151,6 +153,9 @@ public sealed record ConsumerServiceOptions
 
     /// <summary>How long work may wait without progress. Tests shorten it.</summary>
     internal TimeSpan StallTime { get; init; } = Waits.MaxQuietTime;
+
+    /// <summary>How often the service looks for handled records in its retry and redrive topics. Tests shorten it.</summary>
+    internal TimeSpan SweepInterval { get; init; } = HandledRecordSweep.UsualInterval;
 
     /// <summary>A readable description of the subscription.</summary>
     internal string Subscription => Pattern is null ? string.Join(", ", Topics) : $"topics like {Pattern}";

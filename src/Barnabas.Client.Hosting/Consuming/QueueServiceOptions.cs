@@ -1,4 +1,5 @@
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Health;
 
 namespace Barnabas.Client.Hosting.Consuming;
@@ -25,7 +26,7 @@ public sealed record QueueServiceOptions
 
     /// <summary>
     /// How many records are handled at a time; 1 by default. The service acquires no more records than it has free
-    /// handlers, plus <see cref="Prefetch"/>.
+    /// handlers, plus <see cref="Prefetch"/>. A failed record that waits for its retry or its dead letter does not count.
     /// </summary>
     public int Concurrency { get; init; } = 1;
 
@@ -54,10 +55,16 @@ public sealed record QueueServiceOptions
     public TimeSpan? SlowHandlerThreshold { get; init; }
 
     /// <summary>
-    /// How long a record whose first delivery has failed is held before it is released. It doubles with every delivery. Meanwhile the record counts against
-    /// <see cref="Concurrency"/>, so that a short outage does not use up the deliveries of the whole queue. Set it to zero if the group has a back-off.
+    /// How long a record whose first delivery has failed is held before it is released. It doubles with every delivery.
+    /// Meanwhile the service handles other records.
     /// </summary>
-    /// <remarks>The default is 1 second.</remarks>
+    /// <remarks>
+    /// <para>The default is 1 second. Up to 2 seconds, a group without a delivery limit leaves the wait to the brokers' back-off.</para>
+    /// <para>
+    /// While new records fail in a row, each also slows the service down by a tenth of this value, so that an outage does not
+    /// move the whole queue to the dead letters.
+    /// </para>
+    /// </remarks>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The longest pause; 30 seconds by default.</summary>
@@ -71,12 +78,12 @@ public sealed record QueueServiceOptions
 
     /// <summary>
     /// Whether the service itself moves a record that keeps failing to <c>{topic}.{group}.dead-letter</c>, with the headers of a hosted consumer, and reads
-    /// <c>{topic}.{group}.redrive</c>. By default it does, unless the group names a dead-letter topic for the brokers. With false, the brokers drop such a
-    /// record if the group names none.
+    /// <c>{topic}.{group}.redrive</c>. By default it does, unless the group names a dead-letter topic for the brokers. With false, such a record stays
+    /// in the queue. If the group has a delivery limit and names no topic, the brokers drop it, as Apache Kafka does by default.
     /// </summary>
     /// <remarks>
     /// <para>
-    /// A dead letter that cannot be written is retried, and keeps its handler's place. On Apache Kafka, fix the cause
+    /// If a dead letter cannot be written, its record waits, and the service handles others. On Apache Kafka, fix the cause
     /// without a restart, which costs the record a delivery.
     /// </para>
     /// <para>
@@ -87,14 +94,14 @@ public sealed record QueueServiceOptions
     public bool? DeadLetters { get; init; }
 
     /// <summary>
-    /// The delivery whose failure moves a record to the <see cref="DeadLetters"/>. The default is one less than the group's
-    /// <c>share.delivery.count.limit</c>, and so usually 4.
+    /// The delivery whose failure moves a record to the <see cref="DeadLetters"/>. The default is 4, or one less than
+    /// the group's <c>share.delivery.count.limit</c>.
     /// </summary>
     /// <remarks>
     /// <para>
-    /// A record that has crashed the service is moved at the group's last delivery, without running the handler. Until then
-    /// only a failure moves a record, and a stop or a lost lock does not. Apache Kafka delivers nothing beyond the limit, so
-    /// keep this value below the limit there.
+    /// A record that has crashed the service is moved without running the handler: at the group's last delivery, or
+    /// without a limit at the next after this one, and not before the fifth. Until then only a failure moves a record, and a
+    /// stop or a lost lock does not. Nothing is delivered beyond a limit, so keep this value below it.
     /// </para>
     /// <para>
     /// If the limit is lower than this value, the service uses the limit. Apache Kafka tells the limit only with the ACL
@@ -105,4 +112,7 @@ public sealed record QueueServiceOptions
 
     /// <summary>How long work may wait without progress. Tests shorten it.</summary>
     internal TimeSpan StallTime { get; init; } = Waits.MaxQuietTime;
+
+    /// <inheritdoc cref="ConsumerServiceOptions.SweepInterval"/>
+    internal TimeSpan SweepInterval { get; init; } = HandledRecordSweep.UsualInterval;
 }

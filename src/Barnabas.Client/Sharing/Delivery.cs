@@ -38,8 +38,8 @@ public sealed class Delivery<TKey, TValue>
     /// <summary>Whether the record's broker does not count a delivery that a paused consumer leaves unsettled.</summary>
     internal bool IsFreeInPause => _loop.KnowsPauses(_lock);
 
-    /// <summary>Whether the record's broker delivers it again even after the group's limit, because this consumer writes its own dead letters.</summary>
-    internal bool IsKept => _loop.KeepsRecords(_lock);
+    /// <summary>The record's broker, and an object that stands for the current session with it.</summary>
+    internal (int Broker, object Session) Origin => _loop.OriginOf(_lock);
 
     /// <summary>
     /// Marks the record as processed, without waiting for the broker. If that fails, the record is delivered again, a warning is logged, and

@@ -2,38 +2,64 @@ using System.Globalization;
 
 namespace Barnabas.Protocol.Copying;
 
-/// <summary>Makes a new topic for failed records keep them at least as long as their source topic does. For services and brokers. Stateless.</summary>
+/// <summary>
+/// Decides how long a new topic for failed records keeps them: as long as their source topic does. For services and
+/// brokers. Stateless.
+/// </summary>
 internal static class DeadLetterRetention
 {
-    private const string Policy = "cleanup.policy";
+    public const string TimeKey = "retention.ms";
+    public const string SizeKey = "retention.bytes";
+
+    private const string PolicyKey = "cleanup.policy";
     private const long Unlimited = -1;
 
-    /// <summary>The keys that limit a topic's records, with Kafka's defaults.</summary>
-    private static readonly (string Key, long Default)[] Limits = [("retention.ms", 604_800_000), ("retention.bytes", Unlimited)];
+    /// <summary>Kafka's default.</summary>
+    private const long WeekMs = 604_800_000;
 
     /// <summary>The keys that decide how long a topic keeps its records.</summary>
-    public static IReadOnlyList<string> Keys { get; } = [Policy, .. Limits.Select(static limit => limit.Key)];
+    public static IReadOnlyList<string> Keys { get; } = [PolicyKey, TimeKey, SizeKey];
 
-    /// <summary>Returns the settings that the new topic needs. A default that suffices is left alone, so that the topic follows the brokers.</summary>
-    /// <param name="source">The source topic's value of a key.</param>
-    /// <param name="defaults">The value that the new topic would get. Kafka's default is assumed for null.</param>
-    public static Dictionary<string, string> SettingsFor(Func<string, string?> source, Func<string, string?> defaults)
+    /// <summary>The least retention of a retry topic. A record may be as late again as its delay.</summary>
+    public static long LeastMsFor(TimeSpan delay) => 2 * (long)delay.TotalMilliseconds;
+
+    /// <summary>
+    /// Returns the settings of the new topic. A limit that the source inherits is left out, so that both topics keep
+    /// following the brokers.
+    /// </summary>
+    /// <param name="valueOf">The source's value of a key. Kafka's default is assumed for null.</param>
+    /// <param name="isOwn">Whether a key is set on the source itself.</param>
+    /// <param name="partitions">The source's partitions, whose failures may all go to one partition.</param>
+    /// <param name="delay">How long records wait in the new topic.</param>
+    public static Dictionary<string, string> SettingsFor(
+        Func<string, string?> valueOf, Func<string, bool> isOwn, int partitions, TimeSpan delay)
     {
-        Dictionary<string, string> settings = [];
-        bool sourceExpires = source(Policy)?.Contains("delete", StringComparison.Ordinal) != false;
-        foreach (var (key, usual) in Limits)
-        {
-            long wanted = sourceExpires ? NumberOf(source(key)) ?? usual : Unlimited;
-            if (Extent(wanted) > Extent(NumberOf(defaults(key)) ?? usual))
-            {
-                settings[key] = wanted.ToString(CultureInfo.InvariantCulture);
-            }
-        }
+        string policy = valueOf(PolicyKey) ?? "delete";
+        bool isCompacted = policy.Contains("compact", StringComparison.OrdinalIgnoreCase);
+        bool expires = policy.Contains("delete", StringComparison.OrdinalIgnoreCase);
 
         // Compaction would keep only the last failure of each key.
-        if (defaults(Policy)?.Contains("compact", StringComparison.Ordinal) == true)
+        Dictionary<string, string> settings = new() { [PolicyKey] = "delete" };
+
+        long sourceMs = NumberOf(valueOf(TimeKey)) ?? WeekMs;
+        long ms = expires || isCompacted ? sourceMs : Unlimited;
+        if (ms < 0 && isCompacted)
         {
-            settings[Policy] = "delete";
+            // No tombstone reaches the copies, so only a limit makes them forget an erased key.
+            ms = WeekMs;
+        }
+
+        ms = ms < 0 ? Unlimited : Math.Max(ms, LeastMsFor(delay));
+        if (ms != sourceMs || isOwn(TimeKey))
+        {
+            settings[TimeKey] = TextOf(ms);
+        }
+
+        long sourceBytes = NumberOf(valueOf(SizeKey)) ?? Unlimited;
+        long bytes = expires && sourceBytes >= 0 ? long.CreateSaturating((Int128)sourceBytes * partitions) : Unlimited;
+        if (bytes != sourceBytes || isOwn(SizeKey))
+        {
+            settings[SizeKey] = TextOf(bytes);
         }
 
         return settings;
@@ -41,5 +67,5 @@ internal static class DeadLetterRetention
 
     private static long? NumberOf(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;
 
-    private static long Extent(long limit) => limit < 0 ? long.MaxValue : limit;
+    private static string TextOf(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

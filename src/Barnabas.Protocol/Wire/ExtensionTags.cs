@@ -39,4 +39,5 @@ internal static class ExtensionTags
     public const int Usage = 0xBA75;
     public const int Logins = 0xBA76;
     public const int FailingJobs = 0xBA80;
+    public const int FailureSource = 0xBA84;
 }

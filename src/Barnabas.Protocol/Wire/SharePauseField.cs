@@ -1,22 +1,21 @@
 namespace Barnabas.Protocol.Wire;
 
 /// <summary>
-/// A tagged field of ShareFetch and ShareAcknowledge. Its first byte says whether the member waits for the end of an outage, and an
-/// optional second byte whether the member writes its own dead letters. A broker repeats in ShareFetch the bytes that it acts on.
+/// A tagged field of ShareFetch and ShareAcknowledge. Its first byte says whether the member waits for the end of an outage.
+/// The second byte that clients of 0.10.0 send is ignored. A broker repeats the first in its responses to ShareFetch.
 /// Apache Kafka ignores the field.
 /// </summary>
 internal static class SharePauseField
 {
-    private static readonly byte[] Paused = [1, 1], Running = [0, 1];
+    private static readonly byte[] Paused = [1], Running = [0];
 
     /// <summary>Null leaves the field out.</summary>
-    public static List<RawTaggedField>? Of(bool? isPaused, bool writesDeadLetters) => isPaused is { } value
-        ? [new RawTaggedField(ExtensionTags.SharePause, (value ? Paused : Running).AsMemory(0, writesDeadLetters ? 2 : 1))]
-        : null;
+    public static List<RawTaggedField>? Of(bool? isPaused) =>
+        isPaused is { } value ? [new RawTaggedField(ExtensionTags.SharePause, value ? Paused : Running)] : null;
 
-    /// <summary><c>IsPaused</c> is null if the field is missing.</summary>
-    public static (bool? IsPaused, bool WritesDeadLetters) In(List<RawTaggedField>? fields) =>
+    /// <summary>Whether the member is paused; null if the field is missing.</summary>
+    public static bool? In(List<RawTaggedField>? fields) =>
         fields?.Find(static field => field.Tag == ExtensionTags.SharePause) is { Tag: ExtensionTags.SharePause } found
-            ? (found.Data.Span is [1, ..], found.Data.Span is [_, 1, ..])
-            : (null, false);
+            ? found.Data.Span is [1, ..]
+            : null;
 }

@@ -18,7 +18,7 @@ internal sealed record DeclaredTeam(
         new(user, [AclOperation.All], Group: PrefixOf(team), Prefixed: true),
         new(user, [AclOperation.All], TransactionalId: PrefixOf(team), Prefixed: true),
 
-        // With DescribeConfigs, dead letters are kept as long as their source's records.
+        // With DescribeConfigs, dead letters on Apache Kafka too are kept as long as their source's records.
         .. from topic in Reads ?? []
            let isPrefix = topic is [_, .., '*']
            select new DeclaredAcl(user, [AclOperation.Read, AclOperation.DescribeConfigs], isPrefix ? topic[..^1] : topic, Prefixed: isPrefix),

@@ -14,7 +14,7 @@ public sealed partial class LimitsPageTests
     private const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
 
     private static readonly string[] Assemblies =
-        ["Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client", "Operations", "Console", "Tools"];
+        ["Protocol", "Network", "Storage", "Raft", "ZooKeeper", "Metadata", "Coordination", "Schemas", "Broker", "Client", "Client.Hosting", "Operations", "Console", "Tools"];
 
     private static readonly ILookup<string, Type> Types = Assemblies.SelectMany(TypesOf).ToLookup(static type => type.Name.Split('`')[0]);
 

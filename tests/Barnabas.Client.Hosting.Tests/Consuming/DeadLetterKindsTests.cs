@@ -52,7 +52,7 @@ public sealed class DeadLetterKindsTests(Cluster cluster)
 
         await kafka.CommittedIsAsync(_group, "orders", 1);
         Assert.Single(await kafka.ReadAsync<string>($"orders.{_group}.dead-letter", 1));
-        Assert.Contains(service.Log, static line => line.Contains("The producer has failed, and is replaced."));
+        Assert.Contains(service.Log, static line => line.Contains("The producer has failed, and is replaced: "));
     }
 
     [Fact]

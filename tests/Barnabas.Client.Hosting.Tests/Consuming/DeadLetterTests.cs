@@ -78,7 +78,7 @@ public sealed class DeadLetterTests(Cluster cluster)
             ],
             dead.Headers.Where(static header => !header.Key.StartsWith("trace", StringComparison.Ordinal))
                 .Select(static header => $"{header.Key}={header.Text}"));
-        Assert.Single(await _kafka.ReadAsync<string>($"{topic}.{_group}.retry-2", 1));
+        await _kafka.CommittedIsAsync(_group, $"{topic}.{_group}.retry-2", 1);
 
         await producer.SendAsync(new(dead.Headers.GetText("barnabas-redrive-topic")!, null, null, dead.Key, dead.Value, new(dead.Headers)));
         await _ledger.HasAsync(2);

@@ -36,11 +36,14 @@ public sealed class FailureTopicCreationTests
     [Theory]
     [InlineData("log.retention.ms=604800000", "retention.ms=-1", "retention.ms=-1")]
     [InlineData("log.retention.ms=3600000", "retention.ms=7200000", "retention.ms=7200000")]
-    [InlineData("log.retention.ms=7200000", "retention.ms=3600000", "retention.ms=7200000")]
-    [InlineData("log.retention.ms=604800000", "cleanup.policy=compact", "retention.ms=-1")]
+    [InlineData("log.retention.ms=7200000", "retention.ms=3600000", "retention.ms=3600000")]
+    [InlineData("log.retention.ms=7200000", "cleanup.policy=compact", "retention.ms=7200000")]
+    [InlineData("log.retention.ms=-1", "cleanup.policy=compact", "retention.ms=604800000")]
+    [InlineData("log.retention.ms=-1", "cleanup.policy=compact,delete", "retention.ms=604800000")]
+    [InlineData("log.retention.bytes=-1", "retention.bytes=1000000", "retention.bytes=1000000")]
     [InlineData("log.retention.bytes=1000000", "retention.bytes=-1", "retention.bytes=-1")]
     [InlineData("log.cleanup.policy=compact", "segment.ms=3600000", "cleanup.policy=delete")]
-    public async Task The_topics_keep_their_records_at_least_as_long_as_their_source(string ofBroker, string ofSource, string expected)
+    public async Task The_topics_keep_their_records_as_long_as_their_source(string ofBroker, string ofSource, string expected)
     {
         await using var kafka = await KafkaCluster.StartAsync(Pair(ofBroker));
         await kafka.CreateTopicAsync("orders", 1, Pair(ofSource));
@@ -53,7 +56,7 @@ public sealed class FailureTopicCreationTests
         var (key, value) = Pair(expected);
         foreach (string kind in new[] { "retry-1", "redrive", "dead-letter" })
         {
-            Assert.Equal(value, await SettingAsync(kafka, $"orders.billing.{kind}", key));
+            Assert.Equal(value, await kafka.SettingAsync($"orders.billing.{kind}", key));
         }
 
         static (string Key, string Value) Pair(string setting) => (setting.Split('=')[0], setting.Split('=')[1]);
@@ -71,13 +74,13 @@ public sealed class FailureTopicCreationTests
         await kafka.CreateTopicAsync("orders", 1, ("retention.ms", "-1"));
         await kafka.FillAsync("orders", 1);
         await kafka.CommittedIsAsync("billing", "orders", 1);
-        Assert.Equal("-1", await SettingAsync(kafka, Letters, "retention.ms"));
+        Assert.Equal("-1", await kafka.SettingAsync(Letters, "retention.ms"));
 
         (await kafka.Admin.DeleteTopicsAsync([Letters])).EnsureSuccess();
         await Poll.UntilAsync("the topic is gone", Cluster.Bound, async () => (await kafka.Admin.ListTopicsAsync()).All(static topic => topic.Name != Letters));
         await kafka.FillAsync("orders", 1, first: 1);
         await kafka.CommittedIsAsync("billing", "orders", 2);
-        Assert.Equal("-1", await SettingAsync(kafka, Letters, "retention.ms"));
+        Assert.Equal("-1", await kafka.SettingAsync(Letters, "retention.ms"));
     }
 
     [Fact]
@@ -137,9 +140,6 @@ public sealed class FailureTopicCreationTests
         await kafka.CommittedIsAsync("billing", "orders", 2);
         Assert.Equal("1", Assert.Single(await kafka.ReadAsync<string>(Letters, 1)).Value);
     }
-
-    private static async Task<string?> SettingAsync(KafkaCluster kafka, string topic, string key) =>
-        (await kafka.Admin.DescribeConfigsAsync([ConfigResource.Topic(topic)])).Values.Single().Value.Find(key)?.Value;
 
     /// <summary>Waits until the topic exists.</summary>
     private static async Task<(int Replicas, string? MinInSync)> ReplicationAsync(KafkaCluster kafka, string topic)

@@ -1,12 +1,9 @@
-using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Barnabas.Client.Hosting.Tests.Consuming;
 
@@ -15,7 +12,6 @@ public sealed class QueueDefaultsTests(Cluster cluster)
 {
     private const string Group = "mailers";
     private const string Letters = "mail.mailers.dead-letter";
-    private const string Redrives = "mail.mailers.redrive";
 
     private readonly Ledger _ledger = new();
 
@@ -85,41 +81,6 @@ public sealed class QueueDefaultsTests(Cluster cluster)
 
     [Fact]
     [Slow]
-    public async Task Without_rights_on_its_topics_the_service_runs_good_jobs_and_holds_a_failing_one_through_restarts()
-    {
-        await using var kafka = await StartWithMailAsync();
-        await kafka.FillAsync("mail", 2);
-        for (int start = 0; start < 3; start++)
-        {
-            await using var earlier = await StartWorkerAsync();
-            await earlier.LogsAsync("cannot create its retry and dead-letter topics");
-            await (start == 1 ? earlier.KillAsync() : earlier.StopAsync());
-        }
-
-        await using var service = await StartWorkerAsync();
-        await service.HealthIsAsync(HealthStatus.Degraded, "create its retry and dead-letter topics");
-        Assert.Equal([0], _ledger.Numbers);
-
-        // What the warning recommends.
-        Assert.Single(service.Log, static line => line.Contains($"cannot use its topics {Redrives}, {Letters} yet"));
-        await kafka.CreateTopicAsync(Letters);
-        await kafka.CreateTopicAsync(Redrives);
-        (await kafka.Admin.CreateAclsAsync(new TestUser("worker").Writes(Letters).May(AclOperation.Read, AclResourceType.Topic, Redrives).Acls))
-            .EnsureSuccess();
-
-        Assert.Equal("1", Assert.Single(await kafka.ReadAsync<string>(Letters, 1)).Value);
-        await kafka.FillAsync(Redrives, 1, first: 2);
-        await _ledger.HasAsync(2);
-
-        Task<Instance> StartWorkerAsync()
-        {
-            var worker = new Instance(kafka, Group) { Settings = kafka.ClientProperties("worker") };
-            return StartAsync(worker, Group, "mail", record => record.Number() == 1 ? throw new IOException("down") : _ledger.Add(worker, record));
-        }
-    }
-
-    [Fact]
-    [Slow]
     public async Task A_job_outlasts_crashes_while_its_dead_letter_is_on_the_way()
     {
         await using var kafka = await KafkaCluster.StartAsync();
@@ -128,7 +89,7 @@ public sealed class QueueDefaultsTests(Cluster cluster)
         await kafka.ConfigureGroupAsync(Group, ("share.delivery.count.limit", "2"));
         for (int start = 0; start < 3; start++)
         {
-            // The producer repeats this error by itself, so the service sees no failure, and does not pause.
+            // The producer repeats this error by itself, so the service sees no failure.
             TaskCompletionSource writing = new(TaskCreationOptions.RunContinuationsAsynchronously);
             kafka.Replies.On<ProduceRequest>(request =>
             {

@@ -224,9 +224,10 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_dead_letter_that_its_topic_refuses_keeps_its_record_locked_until_it_is_written()
+    public async Task Under_a_limit_a_dead_letter_that_its_topic_refuses_keeps_its_record_locked_until_it_is_written()
     {
         await FillAsync(1);
+        await _kafka.ConfigureGroupAsync(_group, ("share.delivery.count.limit", "2"));
         string letters = $"{_topic}.{_group}.dead-letter";
         await _kafka.CreateTopicAsync(letters, 1, ("max.message.bytes", "100"));
         await StartAsync(new() { Concurrency = 2, DeadLetters = true, DeadLetterAfter = 1 }, static (_, _) => throw new IOException("down"));
@@ -566,6 +567,11 @@ public sealed class QueueServiceTests(Cluster cluster) : IAsyncDisposable
         Func<ConsumerRecord<string, string>, CancellationToken, Task> handle,
         Func<ShareConsumerOptions, ShareConsumerOptions>? configure = null)
     {
+        if (OtherBrokers.Address is null || _kafka != cluster.Kafka)
+        {
+            await _kafka.ConfigureGroupAsync(_group, ("share.release.backoff.mode", "off"));
+        }
+
         HostApplicationBuilder builder = cluster.NewHost();
         builder.Logging.AddProvider(_log);
         builder.Services.AddHealthChecks().AddKafkaConsumers();

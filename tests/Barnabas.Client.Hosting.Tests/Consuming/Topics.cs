@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Testing;
 
@@ -15,6 +16,9 @@ internal static class Topics
     }
 
     public static int Number(this ConsumerRecord<string, string> record) => int.Parse(record.Value, CultureInfo.InvariantCulture);
+
+    public static async Task<string?> SettingAsync(this KafkaCluster kafka, string topic, string key) =>
+        (await kafka.Admin.DescribeConfigsAsync([ConfigResource.Topic(topic)])).Values.Single().Value.Find(key)?.Value;
 
     public static async Task<long?> CommittedAsync(this KafkaCluster kafka, string group, string topic, int partition = 0) =>
         (await kafka.Admin.ListConsumerGroupOffsetsAsync(group)).TryGetValue(new(topic, partition), out var found) && found.IsSuccess

@@ -3,6 +3,7 @@ using Barnabas.Broker.Requests;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Rules;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
@@ -15,6 +16,9 @@ namespace Barnabas.Broker.Topics;
 /// </summary>
 internal sealed class CreateTopicsHandler(IActiveController controller, TimeProvider time) : ApiHandler<CreateTopicsRequest, CreateTopicsResponse>
 {
+    /// <summary>Null ignores the <see cref="FailureSource"/> of a topic, as Apache Kafka does.</summary>
+    internal Func<FailureTopicSettings>? FailureTopics { get; init; }
+
     /// <summary>Needs CREATE on the cluster or on each topic, and DESCRIBE_CONFIGS on a topic to learn its settings. Both are checked with the topic.</summary>
     private protected override CreateTopicsResponse? Authorize(RequestContext context, CreateTopicsRequest request) => null;
 
@@ -22,6 +26,7 @@ internal sealed class CreateTopicsHandler(IActiveController controller, TimeProv
     {
         var refused = MayCreateAll(context, request) ? [] : context.TakeRefused(request.Topics, Right.CreateTopic, static topic => topic.Name);
         refused = [.. refused, .. TakeRefusedReplacements(context, request)];
+        HashSet<string> likeTheirSources = CompleteFailureTopics(context, request);
         var answer = request.Topics.Count == 0 ? default : await ControllerAnswer<CreateTopicsResponse>.AskAsync(
             () => controller.For(context).CreateTopicsAsync(request), request.TimeoutMs, time).ConfigureAwait(false);
         var response = answer.Response ?? new() { Topics = Failed(request.Topics, new(answer.Error)) };
@@ -30,8 +35,28 @@ internal sealed class CreateTopicsHandler(IActiveController controller, TimeProv
             (topic.TopicConfigErrorCode, topic.NumPartitions, topic.ReplicationFactor, topic.Configs) = (ErrorCode.TopicAuthorizationFailed, -1, -1, []);
         }
 
+        foreach (var topic in response.Topics.Where(topic => likeTheirSources.Contains(topic.Name)))
+        {
+            topic.UnknownTaggedFields = [FailureSource.Confirmation];
+        }
+
         response.Topics.AddRange(Failed(refused, Refusals.OfTopic));
         return response;
+    }
+
+    /// <summary>Returns the topics that have got the settings of their sources.</summary>
+    private HashSet<string> CompleteFailureTopics(RequestContext context, CreateTopicsRequest request)
+    {
+        HashSet<string> completed = [];
+        foreach (var topic in request.Topics)
+        {
+            if (FailureSource.In(topic.UnknownTaggedFields) is { } source && FailureTopics?.Invoke().Complete(context, topic, source) == true)
+            {
+                completed.Add(topic.Name);
+            }
+        }
+
+        return completed;
     }
 
     /// <summary>A broker creates the topics of its coordinators on its own behalf.</summary>

@@ -29,7 +29,10 @@ internal sealed class TopicsPart(NodeContext node, MetadataPart metadata) : Node
             Threads = node.Threads,
         },
         new DescribeTopicPartitionsHandler(metadata.ImageForClients, () => node.Current.Value),
-        new CreateTopicsHandler(site.Controller, node.Time),
+        new CreateTopicsHandler(site.Controller, node.Time)
+        {
+            FailureTopics = () => new FailureTopicSettings(metadata.ImageForClients(), node.Current.Value),
+        },
         new DeleteTopicsHandler(site.Controller, node.Time),
         new CreatePartitionsHandler(site.Controller, node.Time),
         new ElectLeadersHandler(site.Controller, node.Time),

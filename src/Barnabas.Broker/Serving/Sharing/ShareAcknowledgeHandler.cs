@@ -30,7 +30,7 @@ internal sealed class ShareAcknowledgeHandler(ShareSessions sessions, SharingCon
         }
 
         var acknowledgements = new RequestAcknowledgements(request);
-        session!.Holder.IsPaused = SharePauseField.In(request.UnknownTaggedFields).IsPaused == true;
+        session!.Holder.IsPaused = SharePauseField.In(request.UnknownTaggedFields) == true;
         context.ReleaseBody();
         acknowledgements.Begin(context, session!, sharing);
         if (request.ShareSessionEpoch == ShareSessions.FinalEpoch)

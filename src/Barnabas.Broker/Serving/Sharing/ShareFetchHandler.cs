@@ -26,7 +26,7 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
     {
         long began = sharing.Time.GetTimestamp();
         var acknowledgements = new RequestAcknowledgements(request);
-        bool? isPaused = SharePauseField.In(request.UnknownTaggedFields).IsPaused;
+        bool? isPaused = SharePauseField.In(request.UnknownTaggedFields);
         context.ReleaseBody();
         var error = Admit(context, request, acknowledgements.Partitions.Count > 0, out var session);
         if (error.IsFailure)
@@ -47,7 +47,7 @@ internal sealed class ShareFetchHandler(ShareSessions sessions, SharingContext s
         var response = new ShareFetchResponse
         {
             ThrottleTimeMs = context.Quotas?.FetchDelayMs ?? 0,
-            UnknownTaggedFields = SharePauseField.Of(isPaused, writesDeadLetters: false),
+            UnknownTaggedFields = SharePauseField.Of(isPaused),
         };
 
         // A request that only acknowledges, or changes the session, sets one of these limits to 0.

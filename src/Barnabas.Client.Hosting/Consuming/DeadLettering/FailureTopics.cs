@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
@@ -14,7 +15,7 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 internal sealed partial class FailureTopics
 {
     private const int MaxNameLength = 249;
-    private const string DeadLetter = DeadLetterNames.DeadLetter, Redrive = DeadLetterNames.Redrive;
+    private const string DeadLetter = DeadLetterNames.DeadLetter, Redrive = DeadLetterNames.Redrive, Retry = ".retry-";
 
     private readonly string _group;
     private readonly IReadOnlyList<TimeSpan> _delays;
@@ -29,6 +30,9 @@ internal sealed partial class FailureTopics
     /// <summary>The sources whose topics begin with the group, each with the existing topics that begin with the source.</summary>
     private readonly ConcurrentDictionary<string, string[]> _underGroup = [];
 
+    /// <summary>The delays of the retry topics that do not keep their records for the configured one.</summary>
+    private readonly ConcurrentDictionary<string, TimeSpan> _shortened = [];
+
     /// <exception cref="ClientConfigurationException">The group and a topic do not form a valid topic name.</exception>
     public FailureTopics(ConsumerServiceOptions service, string group)
     {
@@ -36,7 +40,7 @@ internal sealed partial class FailureTopics
         _delays = [.. service.RetryTopicDelays];
         _sources = service.DeadLetters ? [.. service.Topics] : [];
         _sourcePattern = service.DeadLetters ? service.Pattern : null;
-        _endings = service.DeadLetters ? [Redrive, .. Enumerable.Range(1, _delays.Count).Select(static stage => $".retry-{stage}")] : [];
+        _endings = service.DeadLetters ? [Redrive, .. Enumerable.Range(1, _delays.Count).Select(static stage => $"{Retry}{stage}")] : [];
         Pattern = _sourcePattern is null ? service.Pattern : AnyName();
         if ((_sourcePattern is null ? All : Of("topic")).FirstOrDefault(static name => name.Length > MaxNameLength || !name.All(IsAllowed)) is { } invalid)
         {
@@ -55,6 +59,9 @@ internal sealed partial class FailureTopics
     /// <summary>What <see cref="Read"/> may come to have.</summary>
     public IEnumerable<string> Readable => _sources.SelectMany(source => Of(source, false).Concat(Of(source, true))).Where(IsRead);
 
+    /// <summary>The existing retry topics without a delay of their own, which a hosted consumer reads too. Owned by its poll loop.</summary>
+    public string[] Retired { get; set; } = [];
+
     public IEnumerable<string> All => _sources.SelectMany(Of);
 
     public IEnumerable<string> Sources => _sources;
@@ -64,6 +71,9 @@ internal sealed partial class FailureTopics
 
     /// <summary>Whether failed records come back from this topic.</summary>
     public bool IsRead(string topic) => StageOf(topic) is not null;
+
+    /// <summary>Whether this is a retry topic of the group whose delay has been removed.</summary>
+    public bool IsRetired(string topic) => StageOf(topic)?.Stage > _delays.Count;
 
     public bool IsSubscribed(string topic) => _sourcePattern is null || IsSource(topic) || IsRead(topic);
 
@@ -86,6 +96,15 @@ internal sealed partial class FailureTopics
         return stage < _delays.Count ? StemOf(original) + _endings[stage + 1] : null;
     }
 
+    /// <summary>Zero outside the retry topics. A retired one has the last delay that is left.</summary>
+    public TimeSpan DelayOf(string topic)
+    {
+        int stage = Math.Min(StageOf(topic)?.Stage ?? 0, _delays.Count);
+        return stage == 0 ? TimeSpan.Zero : _shortened.GetValueOrDefault(topic, _delays[stage - 1]);
+    }
+
+    public void ShortenDelay(string topic, TimeSpan delay) => _shortened[topic] = delay;
+
     /// <summary>Null outside the retry topics. A record waits no longer than its topic's delay from now, even if another member's clock is ahead.</summary>
     public RetryDelay? DelayOf(ConsumerRecord<byte[]?, byte[]?> record, TimeProvider time)
     {
@@ -96,7 +115,7 @@ internal sealed partial class FailureTopics
         }
 
         DateTimeOffset now = time.GetUtcNow();
-        DateTimeOffset due = (failed < now ? failed : now) + _delays[from.Stage - 1];
+        DateTimeOffset due = (failed < now ? failed : now) + DelayOf(record.Topic);
         return new RetryDelay(due, time.GetTimestamp(), due - now);
     }
 
@@ -134,6 +153,17 @@ internal sealed partial class FailureTopics
         };
     }
 
+    private static int? StageIn(ReadOnlySpan<char> ending)
+    {
+        if (ending is DeadLetterNames.Redrive)
+        {
+            return 0;
+        }
+
+        bool isNumbered = ending.StartsWith(Retry, StringComparison.Ordinal) && ending[Retry.Length..] is [not '0', ..];
+        return isNumbered && int.TryParse(ending[Retry.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out int stage) ? stage : null;
+    }
+
     private static bool IsAllowed(char character) => char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-';
 
     [GeneratedRegex(".")]
@@ -148,15 +178,10 @@ internal sealed partial class FailureTopics
 
     private (string Original, int Stage)? StageOf(string topic)
     {
-        for (int stage = 0; stage < _endings.Length; stage++)
-        {
-            if (topic.EndsWith(_endings[stage], StringComparison.Ordinal) && SourceOf(topic[..^_endings[stage].Length]) is { } source)
-            {
-                return (source, stage);
-            }
-        }
-
-        return null;
+        int dot = topic.LastIndexOf('.');
+        return _endings.Length > 0 && dot > 0 && StageIn(topic.AsSpan(dot)) is { } stage && SourceOf(topic[..dot]) is { } source
+            ? (source, stage)
+            : null;
     }
 
     private string? SourceOf(string stem)

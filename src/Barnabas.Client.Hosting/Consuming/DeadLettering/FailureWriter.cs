@@ -43,12 +43,23 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     /// <summary>Whether a record that its topic refuses is sent again until the topic accepts it, instead of stopping the service.</summary>
     public bool RetriesRefusals { get; init; }
 
+    /// <summary>Whether the failure topics of any source are known to exist.</summary>
+    public bool HasPrepared => !_prepared.IsEmpty;
+
     /// <summary>The metadata of a consumer with a pattern, which has to learn of new retry topics.</summary>
     public ClusterClient? Reader { get; init; }
 
-    /// <summary>Creates the topics at the service's start, and keeps trying after transient failures.</summary>
-    public Task CreateTopicsAsync(CancellationToken cancellation) =>
-        WithRetriesAsync(admin => CreateTopicsAsync(admin, cancellation), cancellation);
+    /// <summary>Creates and checks the topics at a hosted consumer's start, and keeps trying after transient failures.</summary>
+    public Task CreateTopicsAsync(CancellationToken cancellation) => WithRetriesAsync(
+        async admin =>
+        {
+            var creator = new FailureTopicCreator(admin, topics, topics.Sources, context.Logger) { AwaitsSources = true };
+            await CreateAsync(creator, cancellation).ConfigureAwait(false);
+            var check = new RetryTopicCheck(admin, topics, context.Logger);
+            await check.FindRetiredAsync(creator.Existing, cancellation).ConfigureAwait(false);
+            await check.OutlastDelaysAsync(topics.All.Union(creator.Existing), cancellation).ConfigureAwait(false);
+        },
+        cancellation);
 
     /// <summary>Makes one attempt to create the topics. A write creates those that are still missing.</summary>
     public Task CreateTopicsAsync(IAdminClient admin, CancellationToken cancellation) =>
@@ -76,25 +87,32 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         ProducerRecord<byte[]?, byte[]?> record = LetterOf(topic, original, failure, attempts);
         try
         {
-            await context.RetryAsync($"write to {topic}", () => WithCodecAsync(original.Codec, SendAsync), leaving, IsTransient).ConfigureAwait(false);
+            await context.RetryAsync($"write to {topic}", () => SendAsync(record, original, cancellation), leaving, IsTransient).ConfigureAwait(false);
         }
         catch (KafkaException refusal)
         {
             throw Refused(topic, original, failure, refusal);
         }
+    }
 
-        async Task SendAsync(CompressionCodec codec)
+    /// <summary>Makes one attempt to create what is missing, and one to write the dead letter. Returns its topic.</summary>
+    /// <exception cref="KafkaException">One of them has failed.</exception>
+    public async Task<string> WriteDeadLetterOnceAsync(
+        ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts, CancellationToken leaving)
+    {
+        using Waits.Call wait = context.Waits.Begin($"write to {topics.DeadLetterTopicOf(original.Topic)}");
+        if (!_prepared.ContainsKey(original.Topic))
         {
-            KafkaProducer<byte[]?, byte[]?> producer = ProducerOf(codec);
-            try
+            AdminClient admin = SideClients.AdminLike(context.Client);
+            await using (admin.ConfigureAwait(false))
             {
-                await WatchAsync(producer.SendAsync(record, cancellation), producer.Cluster, topic, original.Topic, cancellation).ConfigureAwait(false);
-            }
-            catch (Exception lost) when (producer.HasFailed && lost is not OperationCanceledException)
-            {
-                throw new KafkaException(ErrorCode.NetworkException, "The producer has failed, and is replaced.", lost);
+                await CreateAsync(new FailureTopicCreator(admin, topics, [original.Topic], context.Logger), leaving).ConfigureAwait(false);
             }
         }
+
+        string topic = topics.DeadLetterTopicOf(original.Topic);
+        await SendAsync(LetterOf(topic, original, failure, attempts), original, context.Abort).ConfigureAwait(false);
+        return topic;
     }
 
     /// <summary>Writes with the producer of an exactly-once service. Transient failures are the caller's to retry.</summary>
@@ -110,14 +128,14 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         using Waits.Call wait = context.Waits.Begin($"write to {topic}");
         try
         {
-            await WithCodecAsync(original.Codec, codec => inTransaction(() => SendAsync(codec))).ConfigureAwait(false);
+            await WithCodecAsync(original.Codec, codec => inTransaction(() => CopyAsync(codec))).ConfigureAwait(false);
         }
         catch (KafkaException refusal) when (!refusal.IsFatal && !TransientFailures.Includes(refusal))
         {
             throw Refused(topic, original, failure, refusal);
         }
 
-        Task SendAsync(CompressionCodec codec) =>
+        Task CopyAsync(CompressionCodec codec) =>
             WatchAsync(producer.CopyAsync(record, codec, context.Abort), producer.Cluster, topic, original.Topic, context.Abort);
     }
 
@@ -152,6 +170,21 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         $"{original.TopicPartition}@{original.Offset} has failed and cannot be moved to {topic}, so the consumer stops: {refusal.Message} "
         + "Change the topic's settings, such as max.message.bytes, so that it accepts the record and its headers.",
         new AggregateException(refusal, failure.Exception));
+
+    private Task SendAsync(ProducerRecord<byte[]?, byte[]?> record, ConsumerRecord<byte[]?, byte[]?> original, CancellationToken cancellation) =>
+        WithCodecAsync(original.Codec, async codec =>
+        {
+            KafkaProducer<byte[]?, byte[]?> producer = ProducerOf(codec);
+            try
+            {
+                await WatchAsync(producer.SendAsync(record, cancellation), producer.Cluster, record.Topic, original.Topic, cancellation)
+                    .ConfigureAwait(false);
+            }
+            catch (Exception lost) when (producer.HasFailed && lost is not OperationCanceledException)
+            {
+                throw new KafkaException(ErrorCode.NetworkException, $"The producer has failed, and is replaced: {lost.Message}", lost);
+            }
+        });
 
     private ProducerRecord<byte[]?, byte[]?> LetterOf(string topic, ConsumerRecord<byte[]?, byte[]?> original, RecordFailure failure, int attempts)
     {

@@ -4,6 +4,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Hosting.Telemetry;
+using Barnabas.Protocol.Errors;
 
 namespace Barnabas.Client.Hosting.Consuming.Polling;
 
@@ -25,6 +26,7 @@ internal sealed class PollLoop<TKey, TValue>(
 
     private readonly HashSet<TopicPartition> _assigned = [];
     private readonly HashSet<TopicPartition> _paused = [];
+    private readonly HandledRecordSweep _sweep = new(failureTopics, context);
     private bool _wasPaused;
     private bool _isClosing;
     private int _failures;
@@ -44,6 +46,8 @@ internal sealed class PollLoop<TKey, TValue>(
         _health.Start(stopping);
         using var threads = new ThreadReserve(context.Service.Concurrency);
         using var age = new WaitingAge(context.Group, context.Time, () => dispatcher.OldestTimestamp);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        Task sweeping = context.Service.DeadLetters ? _sweep.RunAsync(ending.Token) : Task.CompletedTask;
         try
         {
             context.IsMember = () => consumer.IsMember;
@@ -71,7 +75,9 @@ internal sealed class PollLoop<TKey, TValue>(
         finally
         {
             _health.Stop();
+            await ending.CancelAsync().ConfigureAwait(false);
             await CloseAsync(stopping.IsCancellationRequested ? DrainReason.Shutdown : DrainReason.Handover).ConfigureAwait(false);
+            await sweeping.ConfigureAwait(false);
         }
     }
 
@@ -102,8 +108,21 @@ internal sealed class PollLoop<TKey, TValue>(
         }
         else
         {
-            consumer.Subscribe([.. context.Service.Topics, .. failureTopics.Read], this);
+            consumer.Subscribe([.. context.Service.Topics, .. failureTopics.Read, .. failureTopics.Retired], this);
         }
+    }
+
+    /// <summary>An operator deletes a retired retry topic when it is empty, and perhaps its ACLs.</summary>
+    private void LeaveDeletedTopics()
+    {
+        if (failureTopics.Retired.Length > 0 && failureTopics.Retired.Any(IsGone))
+        {
+            failureTopics.Retired = [.. failureTopics.Retired.Where(topic => !IsGone(topic))];
+            Subscribe();
+        }
+
+        bool IsGone(string topic) =>
+            consumer.Cluster.View.FindTopic(topic)?.Error is ErrorCode.UnknownTopicOrPartition or ErrorCode.TopicAuthorizationFailed;
     }
 
     /// <summary>Returns false after a failure. No record may be handled then, because a partition may still lack its first commit.</summary>
@@ -136,6 +155,7 @@ internal sealed class PollLoop<TKey, TValue>(
 
     private async Task PollAsync(TimeSpan wait, CancellationToken stopping)
     {
+        LeaveDeletedTopics();
         ApplyPauses();
         ConsumerRecords<TKey, TValue> records = await consumer.PollAsync(wait, stopping).ConfigureAwait(false);
         dispatcher.Add(records);
@@ -158,6 +178,11 @@ internal sealed class PollLoop<TKey, TValue>(
         Dictionary<TopicPartition, OffsetAndMetadata> positions = consumer.Positions();
         dispatcher.HoldBack(positions);
         resets.LeaveOutUnreported(positions);
+        foreach (var (partition, position) in positions)
+        {
+            _sweep.OnReached(partition, position.Offset);
+        }
+
         return context.Notes.AddTo(positions);
     }
 

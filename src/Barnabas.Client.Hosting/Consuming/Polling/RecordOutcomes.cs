@@ -42,6 +42,12 @@ internal sealed class RecordOutcomes : IDisposable
         Count(_retried, 1, record.Topic, failure.Reason);
     }
 
+    public void LeftInQueue(Record record, RecordFailure failure, int attempts, Exception refusal)
+    {
+        ConsumerServiceLog.RecordLeftInQueue(_logger, failure.Exception, attempts, record.TopicPartition, record.Offset, refusal.Message);
+        Count(_retried, 1, record.Topic, failure.Reason);
+    }
+
     /// <summary>Takes the topic of each record. The failure was logged before the handler was asked what to do.</summary>
     public void BatchRetried(IEnumerable<string> topics, RecordFailure failure)
     {

@@ -8,7 +8,7 @@ internal static partial class QueueLog
         + "written no dead letter, so the brokers drop the record unless the group names a dead-letter topic.")]
     public static partial void Exhausted(ILogger logger, Exception failure, int count, TopicPartition partition, long offset);
 
-    [LoggerMessage(102, LogLevel.Warning, "Share group {Group} has no delivery left after DeadLetterAfter, so Apache Kafka drops a "
+    [LoggerMessage(102, LogLevel.Warning, "Share group {Group} has no delivery left after DeadLetterAfter, so the brokers drop a "
         + "record that crashes the service. Set DeadLetterAfter below {Limit}, or raise share.delivery.count.limit.")]
     public static partial void NoSpareDelivery(ILogger logger, string group, int limit);
 
@@ -34,8 +34,12 @@ internal static partial class QueueLog
         + "a delivery. Keep this instance running until the dependency is back, or the job is given up. Set DeadLetters to keep such jobs.")]
     public static partial void PausedInLastDelivery(ILogger logger, TopicPartition partition, long offset);
 
-    [LoggerMessage(109, LogLevel.Warning, "The queue service of group {Group} cannot use its topics {Topics} yet. It runs jobs, but holds "
-        + "one that keeps failing until its dead letter can be written. Create the topics, and allow the service to write the "
-        + "dead-letter topics and to read the redrive topics. To drop such jobs instead, set DeadLetters = false.")]
+    [LoggerMessage(109, LogLevel.Warning, "The queue service of group {Group} cannot use its topics {Topics} yet. It runs jobs, but one "
+        + "that keeps failing waits until its dead letter can be written. Create the topics, and allow the service to write the "
+        + "dead-letter topics and to read the redrive topics. To do without dead letters, set DeadLetters = false.")]
     public static partial void DeadLettersNotReady(ILogger logger, Exception failure, string group, string topics);
+
+    [LoggerMessage(110, LogLevel.Error, "Attempt {Attempt} to handle {Partition}@{Offset} failed. The group has a delivery limit, so the "
+        + "service holds the job until its dead letter can be written: {Reason}")]
+    public static partial void Held(ILogger logger, Exception failure, int attempt, TopicPartition partition, long offset, string reason);
 }

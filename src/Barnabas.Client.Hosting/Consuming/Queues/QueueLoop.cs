@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Hosting.Telemetry;
@@ -15,7 +16,9 @@ internal sealed class QueueLoop<TKey, TValue>(
     KafkaShareConsumer<byte[]?, byte[]?> consumer,
     int concurrency,
     DeliveryProcessor<TKey, TValue> processor,
+    WaitingJobs held,
     QueueDeadLetters letters,
+    HandledRecordSweep sweep,
     QueueStart start,
     QueueWatch watch,
     HandlingContext context)
@@ -41,29 +44,22 @@ internal sealed class QueueLoop<TKey, TValue>(
         _health = new ServiceHealth(context, consumer.Cluster, [.. context.Service.Topics, .. consumer.SideTopics], Waiting, static () => null);
         _health.Start(stopping);
         using var threads = new ThreadReserve(concurrency);
-        using var age = new WaitingAge(context.Group, context.Time, () => _unfinished.Min(static job => (long?)job.Value));
+        using var age = new WaitingAge(
+            context.Group, context.Time, () => _unfinished.Select(static job => (long?)job.Value).Append(held.OldestTimestamp).Min());
         Task workers = Task.CompletedTask;
         try
         {
             await start.BeforeJoinAsync(stopping).ConfigureAwait(false);
             await letters.StartAsync(start.Settings, stopping).ConfigureAwait(false);
-            if (letters.IsOn)
-            {
-                consumer.Loop.TakeOverDeadLetters();
-            }
-
-            if (start.Settings.DeliveryLimit is { } limit)
-            {
-                watch.OnDeliveryLimit(limit);
-            }
-
             consumer.Loop.Rejected += (partition, range) =>
                 context.Outcomes.Skipped(partition, range.First, range.Last, range.Last - range.First + 1, SkipReason.Corrupt);
             Subscribe();
-            workers = Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => Task.Run(() => WorkAsync(ending), CancellationToken.None)));
+            workers = RunJobsAsync(ending);
             await start.AfterJoinAsync(ending.Token).ConfigureAwait(false);
-            await Task.WhenAll(letters.CompleteAsync(Subscribe, ending.Token), watch.RunAsync(start.Settings.MayReadCommitted, ending.Token))
-                .ConfigureAwait(false);
+            await Task.WhenAll(
+                letters.CompleteAsync(Subscribe, ending.Token),
+                watch.RunAsync(start.Settings.MayReadCommitted, ending.Token),
+                sweep.RunAsync(ending.Token)).ConfigureAwait(false);
             ConsumerServiceLog.Stopping(context.Logger, context.Service.Subscription);
             await workers.WaitAsync(context.Abort).ConfigureAwait(false);
         }
@@ -105,6 +101,19 @@ internal sealed class QueueLoop<TKey, TValue>(
         return waiting;
     }
 
+    /// <summary>Ends when the workers have, and all jobs that waited without one are settled.</summary>
+    private async Task RunJobsAsync(CancellationTokenSource ending)
+    {
+        Task workers = Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => Task.Run(() => WorkAsync(ending), CancellationToken.None)));
+        if (await Task.WhenAny(workers, held.Faulted).ConfigureAwait(false) != workers && !context.Abort.IsCancellationRequested)
+        {
+            await ending.CancelAsync().ConfigureAwait(false);
+        }
+
+        await workers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(workers, held.SettledAsync()).ConfigureAwait(false);
+    }
+
     private async Task WorkAsync(CancellationTokenSource ending)
     {
         CancellationToken stopping = ending.Token;
@@ -117,6 +126,7 @@ internal sealed class QueueLoop<TKey, TValue>(
                     _unfinished[delivery] = delivery.Record.Timestamp;
                     await processor.ProcessAsync(delivery, stopping).ConfigureAwait(false);
                     _unfinished.TryRemove(delivery, out _);
+                    sweep.OnReached(delivery.Record.TopicPartition, delivery.Record.Offset + 1);
                 }
             }
         }

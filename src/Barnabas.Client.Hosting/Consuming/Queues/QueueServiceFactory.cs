@@ -33,6 +33,7 @@ internal static class QueueServiceFactory
             DeadLetters = queue.DeadLetters != false,
             SlowHandlerThreshold = queue.SlowHandlerThreshold,
             StallTime = queue.StallTime,
+            SweepInterval = queue.SweepInterval,
         };
         return new ConsumerService(services, $"{name} of {service.Subscription}", abort =>
         {
@@ -81,10 +82,14 @@ internal static class QueueServiceFactory
             {
                 Inbox = handlers.FixedInbox,
             };
-            var watch = new QueueWatch(queue, consumer.Inspector, context);
+            var limits = new DeliveryLimits(consumer.Inspector, context);
             var letters = new QueueDeadLetters(queue, topics, context);
-            var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, letters, watch, context);
-            return new QueueLoop<TKey, TValue>(consumer, queue.Concurrency, processor, letters, start, watch, context);
+            var watch = new QueueWatch(queue, consumer.Inspector, limits, letters, context);
+            var held = new WaitingJobs();
+            var failed = new FailedJobs(topics, letters, limits, settings, held, watch, context);
+            var processor = new DeliveryProcessor<TKey, TValue>(queue, new(handlers, deserializer, context), topics, failed, watch, context);
+            var sweep = new HandledRecordSweep(topics, context) { IsOfQueue = true };
+            return new QueueLoop<TKey, TValue>(consumer, queue.Concurrency, processor, held, letters, sweep, start, watch, context);
         });
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Errors;
@@ -32,8 +31,7 @@ internal sealed class QueueSettings(IReadOnlyDictionary<string, string> declared
 
     public bool MayReadCommitted => this[IsolationKey] != "read_uncommitted";
 
-    /// <summary>Null if it is unknown.</summary>
-    public int? DeliveryLimit => int.TryParse(this["share.delivery.count.limit"], CultureInfo.InvariantCulture, out int limit) ? limit : null;
+    public bool MayBackOff => this["share.release.backoff.mode"] != "off";
 
     /// <exception cref="KafkaException">Calling again may succeed.</exception>
     public async Task ApplyAsync(AdminClient admin, CancellationToken cancellation)

@@ -10,26 +10,21 @@ using Barnabas.Protocol.History;
 namespace Barnabas.Client.Hosting.Consuming.Queues;
 
 /// <summary>
-/// Lists the jobs that wait for a queue service although its fetches succeed, and knows the group's delivery limit.
-/// Thread-safe.
+/// Lists the jobs that wait for a queue service although its fetches succeed. Thread-safe.
 /// </summary>
-internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector inspector, HandlingContext context)
+internal sealed class QueueWatch(
+    QueueServiceOptions options, QueueInspector inspector, DeliveryLimits limits, QueueDeadLetters letters, HandlingContext context)
 {
-    public const int DefaultDeliveryLimit = 5;
-
-    private static readonly TimeSpan LimitLifetime = TimeSpan.FromMinutes(1);
-
     /// <summary>A released job that has not failed again by then is taken to be with another instance.</summary>
     private static readonly TimeSpan RedeliveryTime = TimeSpan.FromSeconds(2);
     private readonly ConcurrentDictionary<Task, (ConsumerRecord<byte[]?, byte[]?> Record, long Since)> _handlers = [];
     private volatile bool _hasOtherJobs;
     private volatile WaitingWork[] _heldUp = [];
     private volatile Retry? _retry;
-    private volatile KnownLimit? _limit;
 
     public IEnumerable<WaitingWork> Waiting()
     {
-        List<WaitingWork> waiting = [.. _heldUp];
+        List<WaitingWork> waiting = [.. _heldUp, .. letters.Waiting];
         if (_retry is { } retry && context.Time.GetElapsedTime(retry.Since) < retry.Backoff)
         {
             waiting.Add(new WaitingWork((this, "retry"), retry.Reason, context.Progress.Successes));
@@ -61,33 +56,6 @@ internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector ins
         _retry = new Retry(reason, context.Time.GetTimestamp(), backoff + RedeliveryTime);
     }
 
-    /// <summary>If the group's limit cannot be read, Kafka's default is assumed.</summary>
-    public async Task<bool> IsLastDeliveryAsync(int count, CancellationToken cancellation)
-    {
-        if (count < 2)
-        {
-            return false;
-        }
-
-        return await DeliveryLimitAsync(cancellation).ConfigureAwait(false) is { } limit ? count >= limit : count == DefaultDeliveryLimit;
-    }
-
-    public void OnDeliveryLimit(int limit) => _limit = new KnownLimit(limit, context.Time.GetTimestamp());
-
-    /// <summary>Null if the brokers do not tell.</summary>
-    public async Task<int?> DeliveryLimitAsync(CancellationToken cancellation)
-    {
-        if (_limit is not { } known || context.Time.GetElapsedTime(known.ReadAt) > LimitLifetime)
-        {
-            int? limit = await AskAsync(inspector.DeliveryLimitAsync, _limit?.Value, cancellation).ConfigureAwait(false);
-            limit ??= (await AskAsync(inspector.StatusesAsync, null, cancellation).ConfigureAwait(false))?.Min(static queue => (int?)queue.DeliveryLimit);
-            known = new KnownLimit(limit, context.Time.GetTimestamp());
-            _limit = known;
-        }
-
-        return known.Value;
-    }
-
     /// <summary>Asks the brokers what waits, until the service stops.</summary>
     public async Task RunAsync(bool readsCommitted, CancellationToken stopping)
     {
@@ -101,6 +69,12 @@ internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector ins
             }
 
             var queues = await AskAsync(inspector.StatusesAsync, null, stopping).ConfigureAwait(false) ?? [];
+            limits.OnStatuses(queues);
+            if (queues.All(static queue => queue is { Released: 0, DeliveryCount: <= 1 }))
+            {
+                letters.OnNoJobWaits();
+            }
+
             long acquired = Math.Max(options.Concurrency, queues.Sum(static queue => queue.Acquired));
             _hasOtherJobs = finished == context.Progress.Finished && _handlers.Count >= options.Concurrency
                 && await LagAsync(stopping).ConfigureAwait(false) > (options.Prefetch > 0 ? options.Concurrency : acquired);
@@ -144,6 +118,4 @@ internal sealed class QueueWatch(QueueServiceOptions options, QueueInspector ins
     }
 
     private sealed record Retry(Trouble Reason, long Since, TimeSpan Backoff);
-
-    private sealed record KnownLimit(int? Value, long ReadAt);
 }

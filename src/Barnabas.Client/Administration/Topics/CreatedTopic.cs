@@ -8,4 +8,8 @@ namespace Barnabas.Client.Administration.Topics;
 /// <param name="Partitions">The number of partitions, or null if the broker does not provide it.</param>
 /// <param name="ReplicationFactor">The replication factor, or null if the broker does not provide it.</param>
 /// <param name="Configs">The topic's configuration, or null if the broker does not provide it or the client may not see it.</param>
-public sealed record CreatedTopic(Guid Id, int? Partitions, short? ReplicationFactor, ImmutableArray<ConfigEntry>? Configs);
+public sealed record CreatedTopic(Guid Id, int? Partitions, short? ReplicationFactor, ImmutableArray<ConfigEntry>? Configs)
+{
+    /// <summary>Whether the controller has given the topic the settings of its <see cref="NewTopic.Source"/>.</summary>
+    internal bool FollowsSource { get; init; }
+}

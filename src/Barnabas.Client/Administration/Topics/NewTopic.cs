@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Client.Administration.Topics;
 
@@ -13,4 +14,7 @@ public sealed record NewTopic(string Name, int? Partitions = null, short? Replic
 
     /// <summary>Configuration values that differ from the broker's defaults, by their Kafka names.</summary>
     public ImmutableDictionary<string, string> Configs { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>For a service's retry, redrive or dead-letter topic.</summary>
+    internal FailureSource? Source { get; init; }
 }

@@ -3,6 +3,7 @@ using Barnabas.Client.Administration.Configs;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Client.Administration.Topics;
 
@@ -127,7 +128,7 @@ internal sealed class TopicCalls(CallRunner runner)
             ReplicationFactor = isAssigned ? (short)-1 : topic.ReplicationFactor ?? standard,
             Assignments = isAssigned ? [.. topic.Assignments.Select(static (brokers, index) => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = [.. brokers] })] : [],
             Configs = [.. topic.Configs.Select(static config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
-            UnknownTaggedFields = options?.TopicFields(),
+            UnknownTaggedFields = topic.Source is { } source ? [.. options?.TopicFields() ?? [], source.ToField()] : options?.TopicFields(),
         };
     }
 
@@ -137,5 +138,8 @@ internal sealed class TopicCalls(CallRunner runner)
         result.ReplicationFactor >= 0 ? result.ReplicationFactor : null,
         result.TopicConfigErrorCode != ErrorCode.None || result.NumPartitions < 0 || result.Configs is null
             ? null
-            : [.. result.Configs.Select(static config => new ConfigEntry(config.Name, config.Value, (ConfigSource)config.ConfigSource, config.IsSensitive, config.ReadOnly))]);
+            : [.. result.Configs.Select(static config => new ConfigEntry(config.Name, config.Value, (ConfigSource)config.ConfigSource, config.IsSensitive, config.ReadOnly))])
+    {
+        FollowsSource = ExtensionField.Has(ExtensionTags.FailureSource, result.UnknownTaggedFields),
+    };
 }

@@ -16,9 +16,6 @@ internal sealed record ShareCall(ShareSession Session, int Epoch, long SentMs, L
     /// <inheritdoc cref="ShareMachine.IsPaused"/>
     public bool? IsPaused { get; init; }
 
-    /// <inheritdoc cref="ShareMachine.WritesDeadLetters"/>
-    public bool WritesDeadLetters { get; init; }
-
     /// <summary>The partitions that a fetch reads.</summary>
     public Dictionary<PartitionId, SessionPartition> Fetched { get; init; } = [];
 
@@ -35,7 +32,7 @@ internal sealed record ShareCall(ShareSession Session, int Epoch, long SentMs, L
             GroupId = context.Group,
             MemberId = context.MemberId,
             ShareSessionEpoch = Epoch,
-            UnknownTaggedFields = SharePauseField.Of(IsPaused, WritesDeadLetters),
+            UnknownTaggedFields = SharePauseField.Of(IsPaused),
             MaxWaitMs = Grant!.Value.WaitMs,
             MinBytes = context.Options.FetchMinBytes,
             MaxBytes = context.Options.FetchMaxBytes,
@@ -64,7 +61,7 @@ internal sealed record ShareCall(ShareSession Session, int Epoch, long SentMs, L
         MemberId = context.MemberId,
         ShareSessionEpoch = Epoch,
         IsRenewAck = IsRenewal,
-        UnknownTaggedFields = SharePauseField.Of(IsPaused, WritesDeadLetters),
+        UnknownTaggedFields = SharePauseField.Of(IsPaused),
         Topics =
         [
             .. Acknowledgements.GroupBy(static one => one.Partition.Id.TopicId).Select(static topic => new ShareAcknowledgeRequest.AcknowledgeTopic

@@ -60,10 +60,7 @@ internal sealed class ShareLoop : BackgroundLoop
 
     public bool KnowsPauses(RecordLock held) => Read(() => held.Partition.Session.KnowsPauses);
 
-    /// <summary>Asks the brokers to deliver records beyond the group's limit, because the application writes its own dead letters.</summary>
-    public void TakeOverDeadLetters() => Change(() => _machine.WritesDeadLetters = true);
-
-    public bool KeepsRecords(RecordLock held) => Read(() => held.Partition.Session.KeepsRecords);
+    public (int Broker, object Session) OriginOf(RecordLock held) => Read(() => (held.Partition.Session.Broker, held.Partition.Session.Identity));
 
     public void PutBack(List<RecordLock> locks) => Change(() => _machine.Queue.PutBack(locks, Now));
 

@@ -31,9 +31,6 @@ internal sealed class ShareMachine(ShareContext context)
     /// <summary>Whether the application waits for the end of an outage; null if it never says so.</summary>
     public bool? IsPaused { get; set; }
 
-    /// <summary>Whether the application writes its own dead letters. The brokers learn that together with <see cref="IsPaused"/>.</summary>
-    public bool WritesDeadLetters { get; set; }
-
     private IEnumerable<RecordLock> OpenLocks => _sessions.Values
         .SelectMany(static session => session.Partitions)
         .SelectMany(static partition => partition.Locks)
@@ -113,7 +110,6 @@ internal sealed class ShareMachine(ShareContext context)
         foreach (ShareSession session in _sessions.Values)
         {
             session.IsPaused = IsPaused;
-            session.WritesDeadLetters = WritesDeadLetters;
             session.Locks.Check(session.Partitions, Queue.LastReadMs, nowMs);
             if (session.Next(grants.TryGetValue(session, out FetchGrant grant) ? grant : null, IsClosing, nowMs) is { } call)
             {

@@ -20,9 +20,6 @@ internal sealed class ShareReply
     /// <summary>Whether the response to a fetch repeats the <see cref="SharePauseField"/>.</summary>
     public bool KnowsPauses { get; private set; }
 
-    /// <summary>Whether that field also repeats that the member writes its own dead letters.</summary>
-    public bool KeepsRecords { get; private set; }
-
     /// <summary>The result of each partition's acknowledgements; null for success.</summary>
     public Dictionary<PartitionId, KafkaException?> Acknowledged { get; } = [];
 
@@ -44,9 +41,7 @@ internal sealed class ShareReply
     public static ShareReply Of(ShareCall call, ShareFetchResponse response, short version, ShareContext context)
     {
         ShareReply reply = Begin(context, response.ErrorCode, response.ErrorMessage, version, response.AcquisitionLockTimeoutMs);
-        var repeated = SharePauseField.In(response.UnknownTaggedFields);
-        reply.KnowsPauses = repeated.IsPaused is not null;
-        reply.KeepsRecords = repeated.WritesDeadLetters;
+        reply.KnowsPauses = SharePauseField.In(response.UnknownTaggedFields) is not null;
         response.NodeEndpoints.ForEach(node => reply.Nodes[node.NodeId] = new(node.NodeId, node.Host, node.Port, node.Rack));
         foreach (var topic in response.Responses)
         {

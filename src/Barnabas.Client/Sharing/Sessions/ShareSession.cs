@@ -52,11 +52,8 @@ internal sealed class ShareSession(int broker, ShareContext context)
     /// <summary>Whether the broker has said that it does not count the deliveries to a paused member.</summary>
     public bool KnowsPauses { get; private set; }
 
-    /// <inheritdoc cref="ShareMachine.WritesDeadLetters"/>
-    public bool WritesDeadLetters { get; set; }
-
-    /// <summary>Whether the broker has said that it gives up no record of this member at the delivery limit.</summary>
-    public bool KeepsRecords { get; private set; }
+    /// <summary>Is replaced when the session ends, so that what is known about the broker does not outlive its process.</summary>
+    public object Identity { get; private set; } = new();
 
     public long LastFetchMs { get; private set; } = long.MinValue;
 
@@ -126,7 +123,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
         _call = Choose(grant, isClosing, nowMs);
         if (_call is not null && IsPaused is not null)
         {
-            _call = _call with { IsPaused = _call.IsPaused ?? IsPaused, WritesDeadLetters = WritesDeadLetters };
+            _call = _call with { IsPaused = _call.IsPaused ?? IsPaused };
             _sentIsPaused = IsPaused;
         }
 
@@ -193,6 +190,7 @@ internal sealed class ShareSession(int broker, ShareContext context)
         }
 
         (_epoch, _settlementsDueMs, _isAwaited, HadRecords) = (OpenEpoch, long.MaxValue, false, false);
+        Identity = new object();
         return lost;
     }
 
@@ -307,7 +305,6 @@ internal sealed class ShareSession(int broker, ShareContext context)
     {
         HadRecords = reply.Acquired.Count > 0;
         KnowsPauses = reply.KnowsPauses;
-        KeepsRecords = reply.KeepsRecords;
         foreach (SessionPartition partition in call.Fetched.Values)
         {
             if (reply.FetchFailures.TryGetValue(partition, out KafkaException? failure))

@@ -3,7 +3,6 @@ using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata;
 using Barnabas.Metadata.Features;
 using Barnabas.Metadata.Images;
-using Barnabas.Protocol.Copying;
 using static Barnabas.Broker.Configuration.Definitions.SharingConfigs;
 
 namespace Barnabas.Broker.Sharing.DeadLetters;
@@ -67,17 +66,6 @@ internal static class DeadLetterSettings
             TopicConfigs.ErrorsDeadLetterQueueGroupEnable.Name))
             ? null
             : $"Topic {topic} does not accept dead letters. Set its {TopicConfigs.ErrorsDeadLetterQueueGroupEnable}=true.";
-    }
-
-    /// <summary>Returns the settings with which a new dead-letter topic keeps its records as long as the source topic does.</summary>
-    public static Dictionary<string, string> RetentionFor(Guid source, MetadataImage image, BrokerConfiguration broker)
-    {
-        return image.Topics.Find(source) is { } topic
-            ? DeadLetterRetention.SettingsFor(ValuesOf(broker.ForTopic(image.Configurations.OfTopic(topic.Name))), ValuesOf(broker.TopicDefaults))
-            : [];
-
-        static Func<string, string?> ValuesOf(TopicConfiguration configuration) =>
-            key => configuration.Describe(defaultMinInSync: null).First(entry => entry.Name == key).Value;
     }
 
     public static bool IsCompacted(string topic, MetadataImage image, BrokerConfiguration broker) =>

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Topics;
 using Barnabas.Memory;
 using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
@@ -99,7 +100,8 @@ internal sealed class DeadLetterWriter(
             }
             else
             {
-                var retention = DeadLetterSettings.RetentionFor(attempt.Left.Source.TopicId, current, configuration.Value);
+                TopicImage? source = current.Topics.Find(attempt.Left.Source.TopicId);
+                var retention = new FailureTopicSettings(current, configuration.Value).ForDeadLetters(name, source);
                 var error = await topics.CreateAsync(name, retention).ConfigureAwait(false);
                 (hasCreated, failure) = (true, error.Code == ErrorCode.None ? null : $"Dead-letter topic {name} cannot be created: {Describe(error)}");
             }
