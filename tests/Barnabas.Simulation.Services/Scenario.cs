@@ -81,8 +81,10 @@ internal sealed class Scenario(World world)
         await world.StartInstancesAsync(_instances);
         foreach (string group in Ledger.GroupsOf("orders"))
         {
+            // Only a service's own commits have notes. The coordinator records the starts of empty partitions before those.
             await world.UntilAsync(async () =>
-                (await Kafka.Admin.ListConsumerGroupOffsetsAsync(group)).Count(static offset => offset.Key.Topic == "orders") == _partitions
+                (await Kafka.Admin.ListConsumerGroupOffsetsAsync(group))
+                    .Count(static offset => offset.Key.Topic == "orders" && offset.Value.Value?.Metadata.Length > 0) == _partitions
                     ? null
                     : $"{group} has not begun to read");
         }

@@ -11,7 +11,13 @@ namespace Barnabas.Client.Consuming;
 /// up. When the application polls, it has finished with the records of earlier polls, unless it stores their offsets itself. For the application's thread.
 /// </summary>
 internal sealed class AutoCommit(
-    ConsumerOptions options, Assignment assignment, StoredOffsets stored, BackgroundCommits commits, Func<MemberIdentity> member, ILogger logger)
+    ConsumerOptions options,
+    Assignment assignment,
+    StoredOffsets stored,
+    BackgroundCommits commits,
+    FirstCommits firstCommits,
+    Func<MemberIdentity> member,
+    ILogger logger)
 {
     /// <summary>Workers may be busy with the first records for this many intervals, and at least for this long, before they store an offset.</summary>
     private const long FirstStoreIntervals = 5, MinFirstStoreMs = 30_000;
@@ -41,7 +47,7 @@ internal sealed class AutoCommit(
         if (offsets is null && stored.IsOn)
         {
             ReportUnusedStore();
-            return stored.ToCommit();
+            return StoredToCommit();
         }
 
         // At a disposal, the caller is a rebalance listener, which cannot know whether the last records were handled.
@@ -55,6 +61,7 @@ internal sealed class AutoCommit(
             _committed.UnionWith(copy.Keys);
         }
 
+        firstCommits.OnCommit(copy.Keys);
         return copy;
     }
 
@@ -126,7 +133,7 @@ internal sealed class AutoCommit(
         }
 
         _nextMs = options.Time.MonotonicMs + options.AutoCommitIntervalMs;
-        Dictionary<TopicPartition, OffsetAndMetadata> offsets = stored.IsOn ? stored.ToCommit() : Finished();
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = stored.IsOn ? StoredToCommit() : Finished();
 
         // Rebalances and closing wait for this commit, so it must not keep retrying for a topic that was deleted.
         _last = commits.Begin(offsets, member, LogFailure, waitsForTopics: false);
@@ -148,6 +155,13 @@ internal sealed class AutoCommit(
         {
             ConsumerLog.CommitFailed(logger, failure.Message);
         }
+    }
+
+    private Dictionary<TopicPartition, OffsetAndMetadata> StoredToCommit()
+    {
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = stored.ToCommit();
+        firstCommits.OnCommit(offsets.Keys);
+        return offsets;
     }
 
     /// <summary>The offsets after the records that the application has finished with, unless it has committed them itself.</summary>

@@ -24,15 +24,17 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
     /// <summary>The number of commits that have succeeded or failed. The poll is woken whenever it grows.</summary>
     public long Finished => Interlocked.Read(ref _finished);
 
+    /// <summary>Queues a commit. With <c>keepsCommitted</c>, it leaves out the partitions in which the group has another offset by then.</summary>
     /// <returns>Completes when the commit has succeeded or failed; never faults.</returns>
     public Task Begin(
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets,
         Func<MemberIdentity> member,
         Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?> callback,
-        bool waitsForTopics = true)
+        bool waitsForTopics = true,
+        bool keepsCommitted = false)
     {
         Begun++;
-        return _last = CommitAfterAsync(_last, offsets, member(), member, callback, waitsForTopics, _abandoning.Token);
+        return _last = CommitAfterAsync(_last, offsets, member(), member, callback, waitsForTopics, keepsCommitted, _abandoning.Token);
     }
 
     /// <summary>Whether callbacks are queued.</summary>
@@ -97,6 +99,7 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         Func<MemberIdentity> member,
         Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?> callback,
         bool waitsForTopics,
+        bool keepsCommitted,
         CancellationToken abandoned)
     {
         await new InlineAwait(before);
@@ -105,6 +108,11 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         using var either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, abandoned);
         try
         {
+            if (keepsCommitted)
+            {
+                offsets = await WithoutCommittedAsync(offsets, member, either.Token).ConfigureAwait(false);
+            }
+
             await new InlineAwait(committed.CommitAsync(offsets, begun, member, either.Token, waitsForTopics));
         }
         catch (KafkaException e)
@@ -132,5 +140,15 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         });
         Interlocked.Increment(ref _finished);
         poll.Signal();
+    }
+
+    /// <summary>An equal offset is committed again, because a start that only the coordinator has recorded may be withdrawn.</summary>
+    private async Task<Dictionary<TopicPartition, OffsetAndMetadata>> WithoutCommittedAsync(
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, Func<MemberIdentity> member, CancellationToken cancellation)
+    {
+        var found = await committed.FetchAsync([.. offsets.Keys], member, cancellation).ConfigureAwait(false);
+        return offsets
+            .Where(pair => !found.TryGetValue(pair.Key, out var other) || (other.Offset == pair.Value.Offset && other.Metadata.Length == 0))
+            .ToDictionary();
     }
 }

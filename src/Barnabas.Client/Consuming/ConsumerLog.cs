@@ -35,6 +35,9 @@ internal static partial class ConsumerLog
     [LoggerMessage(10, LogLevel.Information, "The position {Partition}@{From} no longer exists, so it is reset to offset {To}")]
     public static partial void PositionMoved(ILogger logger, TopicPartition partition, long from, long to);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The first positions of group {Group} were not committed, and are sent again: {Reason}")]
+    public static partial void FirstCommitFailed(ILogger logger, string? group, string reason);
+
     [LoggerMessage(
         Level = LogLevel.Error,
         Message = "The consumer was disposed before a broker confirmed its last commit, so group {Group} may read records again. "

@@ -69,6 +69,10 @@ public record ConsumerOptions : ClientOptions
     /// By default, only a new group starts at the end. After an invalid offset, and in a partition or a topic that is
     /// newer than the subscription, reading starts at the oldest record.
     /// </para>
+    /// <para>
+    /// A member commits its first position in a partition, so that a restart continues there. To start at the end every
+    /// time, set <c>latest</c>, turn <see cref="EnableAutoCommit"/> off, and commit nothing.
+    /// </para>
     /// </remarks>
     public AutoOffsetReset AutoOffsetReset
     {
@@ -160,6 +164,7 @@ public record ConsumerOptions : ClientOptions
     internal int MinBufferBytes { get; init; } = Fetching.FetchBudget.MinBytes;
 
     /// <summary>Applies <see cref="AutoOffsetReset"/> for one consumer, which creates its own policy if this is null.</summary>
+    /// <remarks>Whoever sets a policy also commits the first positions, instead of <see cref="FirstCommits"/>.</remarks>
     internal ResetPolicy? ResetPolicy { get; init; }
 
     /// <summary>Narrows a subscription by pattern, for a hosted consumer with dead letters.</summary>

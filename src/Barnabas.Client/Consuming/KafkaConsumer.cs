@@ -28,6 +28,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     private readonly CommittedOffsets _committed;
     private readonly BackgroundCommits _commits;
     private readonly StoredOffsets _stored;
+    private readonly FirstCommits _firstCommits;
     private readonly AutoCommit _autoCommit;
     private readonly GroupParticipation _group;
     private readonly PartitionHandover _handover;
@@ -47,6 +48,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     /// <exception cref="ClientConfigurationException">An option cannot be used.</exception>
     public KafkaConsumer(ConsumerOptions options)
     {
+        bool hasOwnPolicy = options.ResetPolicy is null;
         ResetPolicy resets = options.ResetPolicy ?? new(options.ChosenReset);
         options = options with { ResetPolicy = resets };
         _options = options;
@@ -75,7 +77,8 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _committed = new(_cluster, options, backoff, _metrics.Pushed.CommitLatency);
         _commits = new(_committed, options, _poll, interceptors.OnCommit);
         _stored = new(_assignment, options);
-        _autoCommit = new(options, _assignment, _stored, _commits, () => Member, _logger);
+        _firstCommits = new(options, _assignment, _commits, () => Member, _logger) { IsWanted = hasOwnPolicy };
+        _autoCommit = new(options, _assignment, _stored, _commits, _firstCommits, () => Member, _logger);
         _group = new(options, _cluster, wanted, backoff, _poll, _logger);
         var topicErrors = new TopicErrors(_cluster, () => _group.Topics.Concat(Assignment.Select(static partition => partition.Topic)), () => Assignment, _logger);
         _topics = new(_cluster, options, backoff);
@@ -83,7 +86,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         _control = new(_assignment, options.IsolationLevel, _loop.Wake);
         _handover = new(options, _control, _autoCommit, _commits, _group, _user);
         _reader = new(_assignment, _fetches, options, keys, values, _loop.Wake);
-        var cycle = new PollCycle(options, _user, _wakeups, _poll, _group, _handover, _control, _autoCommit, topicErrors, CallBack, ThrowFailure);
+        var cycle = new PollCycle(options, _user, _wakeups, _poll, _group, _handover, _control, _autoCommit, _firstCommits, topicErrors, CallBack, ThrowFailure);
         _records = new(options, _user, _poll, cycle, _reader, _autoCommit, interceptors, _telemetry, _metrics);
     }
 
@@ -151,6 +154,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
             throw new InvalidOperationException("The consumer is subscribed: partitions are assigned by its group. Unsubscribe first.");
         }
 
+        _firstCommits.SetMembership(isMember: false);
         _autoCommit.Begin();
         _control.Replace(Named(partitions, static partition => partition.Topic));
     }
@@ -162,6 +166,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         await _wakeups.RunAsync(
             async bound =>
             {
+                _firstCommits.OnLeaving();
                 _autoCommit.Begin();
                 await _commits.DrainAsync(bound).ConfigureAwait(false);
                 await _handover.LeaveAsync(GroupMembershipOperation.Default, "the consumer unsubscribes", bound).ConfigureAwait(false);
@@ -356,6 +361,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
                     _autoCommit.OnDisposing();
                 }
 
+                _firstCommits.OnLeaving();
                 _autoCommit.Begin();
                 if (!await _commits.EndAsync(bound.Token).ConfigureAwait(false) && isDisposal)
                 {
@@ -390,6 +396,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         }
 
         subscribe();
+        _firstCommits.SetMembership(isMember: true);
         _control.Follow(_group.Accepts);
     }
 

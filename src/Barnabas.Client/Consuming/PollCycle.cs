@@ -17,13 +17,16 @@ internal sealed class PollCycle(
     PartitionHandover handover,
     AssignmentControl assignment,
     AutoCommit autoCommit,
+    FirstCommits firstCommits,
     TopicErrors topicErrors,
     Action callBack,
     Action throwFailure)
 {
     /// <summary>Milliseconds until offsets have to be committed, or the group has to see another poll.</summary>
     private long DueInMs =>
-        group.IsActive ? Math.Max(1, Math.Min(Math.Min(autoCommit.DueInMs, handover.DueInMs), options.MaxPollIntervalMs / 3)) : autoCommit.DueInMs;
+        group.IsActive ? Math.Max(1, Math.Min(Math.Min(CommitDueInMs, handover.DueInMs), options.MaxPollIntervalMs / 3)) : autoCommit.DueInMs;
+
+    private long CommitDueInMs => handover.IsWaiting ? autoCommit.DueInMs : Math.Min(autoCommit.DueInMs, firstCommits.DueInMs);
 
     /// <summary>Whether a cycle has to run before the next record may be returned.</summary>
     public bool IsDue => poll.IsSignalled || handover.IsWaiting;
@@ -58,6 +61,7 @@ internal sealed class PollCycle(
             if (!handover.IsWaiting)
             {
                 assignment.Ask();
+                firstCommits.OnPoll();
                 topicErrors.ThrowIfAny();
                 throwFailure();
                 if (read() is { } some)

@@ -21,7 +21,9 @@ internal static class UserPlan
         ScramMechanism[] offered = OfferedBy(call.Node);
         bool IsUsable(ScramMechanism one) => offered is [] || offered.Contains(one);
         string shown = ScramNames.Of(mechanism);
-        string ending = name == call.Session.User ? "Your own session ends, and so do your connections." : "The user's sessions and connections end.";
+        string ending = name == call.Session.User
+            ? "Your own session ends, and so do your connections and delegation tokens."
+            : "The user's sessions, connections and delegation tokens end.";
         string other = hasOther ? " The user's password for the other mechanism stays valid." : "";
         if (password is null)
         {

@@ -40,4 +40,6 @@ internal static class ExtensionTags
     public const int Logins = 0xBA76;
     public const int FailingJobs = 0xBA80;
     public const int FailureSource = 0xBA84;
+    public const int EmptySince = 0xBA88;
+    public const int RecordedStart = 0xBA89;
 }

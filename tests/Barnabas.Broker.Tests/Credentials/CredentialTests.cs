@@ -34,6 +34,30 @@ public sealed class CredentialTests
         Assert.Equal("wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=", Convert.ToBase64String(stored.ServerKey.Span));
     }
 
+    /// <summary>Alice has the password 1 for both mechanisms, and Bob has none. The password 0 stands for a deletion.</summary>
+    [Theory]
+    [InlineData("alice", 2, "bob")]
+    [InlineData("alice", 0, "bob")]
+    [InlineData("alice", 1, "alice bob")]
+    [InlineData("bob", 2, "alice bob")]
+    public void A_users_tokens_end_with_any_of_that_users_passwords(string user, byte password, string kept)
+    {
+        VersionedRecord[] tokens = [Token("alice"), Token("bob")];
+        var image = _cluster.Image.After(tokens);
+        image = image.After([.. ScramControl.Alter(image, Setting("alice", mechanism: 1, 1)).Records]);
+        image = image.After([.. ScramControl.Alter(image, Setting("alice", mechanism: 2, 1)).Records]);
+
+        var deletion = new AlterUserScramCredentialsRequest { Deletions = [new() { Name = user, Mechanism = 1 }] };
+        image = image.After([.. ScramControl.Alter(image, password == 0 ? deletion : Setting(user, mechanism: 1, password)).Records]);
+
+        Assert.Equal(kept, string.Join(' ', image.DelegationTokens.Tokens.Keys.Order()));
+
+        static VersionedRecord Token(string owner) => new(new DelegationTokenRecord { TokenId = owner, Owner = $"User:{owner}" }, 0);
+
+        static AlterUserScramCredentialsRequest Setting(string name, sbyte mechanism, byte salted) =>
+            new() { Upsertions = [new() { Name = name, Mechanism = mechanism, Iterations = 4096, SaltedPassword = new[] { salted } }] };
+    }
+
     [Theory]
     [InlineData(SecurityProtocol.Ssl, "CN=a", false, "key", ErrorCode.None)]
     [InlineData(SecurityProtocol.Ssl, "ANONYMOUS", false, "key", ErrorCode.DelegationTokenRequestNotAllowed)]

@@ -116,9 +116,10 @@ public sealed class OffsetResetTests(Cluster cluster)
     {
         await using var kafka = await KafkaCluster.StartAsync(("offset.metadata.max.bytes", "1"));
         await kafka.CreateTopicAsync("orders");
+        await kafka.FillAsync("orders", 1);
         await using var service = new Instance(kafka, _group) { Reset = null, Transactions = isTransactional ? static options => options : null };
         await service.StartAsync(Instance.Reading("orders"), static (_, _) => Task.CompletedTask);
-        await kafka.CommittedIsAsync(_group, "orders", 0);
+        await kafka.CommittedIsAsync(_group, "orders", 1);
         Assert.Single(service.Log, static line => line.Contains("offset.metadata.max.bytes is too low"));
     }
 

@@ -5,6 +5,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.GroupRecords;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
+using Barnabas.Protocol.Wire;
 using static Barnabas.Differential.Tests.Wire.StreamsRequests;
 using Subtopology = Barnabas.Protocol.Messages.StreamsGroupHeartbeatRequest.Subtopology;
 using TopicInfo = Barnabas.Protocol.Messages.StreamsGroupHeartbeatRequest.TopicInfo;
@@ -214,7 +215,7 @@ internal static class StreamsGroupScenarios
                     records.Add((key.Replace(groupId, "(group)", StringComparison.Ordinal), record.KeySpan[1] switch
                     {
                         _ when value.Length == 0 => "tombstone",
-                        var type when type == StreamsGroupMetadataKey.RecordType => $"{value[..12]}(hash){value[28..]}",
+                        var type when type == StreamsGroupMetadataKey.RecordType => EpochText(record.ValueSpan.ToArray()),
                         var type when type == StreamsGroupTargetAssignmentMetadataKey.RecordType && value.Length > 16 => $"{value[..^16]}(time)",
                         _ => value,
                     }));
@@ -226,5 +227,20 @@ internal static class StreamsGroupScenarios
         {
             peer.Transcript.Add($"record {key}", value);
         }
+    }
+
+    /// <summary>Leaves out our own field for the time at which the group became empty.</summary>
+    private static string EpochText(byte[] bytes)
+    {
+        var epoch = StreamsGroupMetadataValue.Decode(bytes.AsMemory(sizeof(short)), 0);
+        if (epoch.UnknownTaggedFields?.RemoveAll(static field => field.Tag == ExtensionTags.EmptySince) > 0)
+        {
+            using var writer = new MessageWriter();
+            epoch.Encode(writer, 0);
+            bytes = [.. bytes[..sizeof(short)], .. writer.WrittenSpan];
+        }
+
+        string value = Convert.ToHexString(bytes);
+        return $"{value[..12]}(hash){value[28..]}";
     }
 }

@@ -4,7 +4,7 @@ namespace Barnabas.Simulation.Nodes.Groups;
 
 /// <summary>
 /// Checks the assignments and offsets of one group. A commit is forbidden if, before it was sent, another member had received the partition in a later epoch. The offset
-/// of each commit is its number here.
+/// of each commit is its number here. Number 0 is the start that the coordinator records in an empty partition, which must never replace a commit.
 /// </summary>
 /// <param name="group">The group's id.</param>
 /// <param name="isMixed">Whether it has members of both protocols. Its epochs then start again whenever it changes its protocol while it is empty.</param>
@@ -16,12 +16,12 @@ internal sealed class OffsetLedger(string group, bool isMixed, TransactionLedger
     private readonly Dictionary<(string Member, int Epoch), long> _confirmedAt = [];
     private readonly Dictionary<string, (int Epoch, List<int> Partitions)> _latest = [];
     private readonly Dictionary<int, long> _visible = [];
-    private readonly List<Commit> _commits = [];
+    private readonly List<Commit> _commits = [new(Partition: -1, Forbidden: null)];
 
     public string Group => group;
 
     public string Work =>
-        $"{_commits.Count(static commit => commit.NextAtAcceptance is not null)} of {_commits.Count} offsets committed, "
+        $"{_commits.Count(static commit => commit.NextAtAcceptance is not null)} of {_commits.Count - 1} offsets committed, "
         + $"{_commits.Count(static commit => commit.Forbidden is not null)} forbidden";
 
     /// <summary>A request that a member sent at <paramref name="askedAt"/> has returned its assignment.</summary>
@@ -79,7 +79,7 @@ internal sealed class OffsetLedger(string group, bool isMixed, TransactionLedger
             ledger.Report(Anomaly.OverwrittenOffset, forbidden);
         }
 
-        if (offset < 0 ? visible >= 0 : _commits[(int)offset].NextAtAcceptance <= visible)
+        if (offset <= 0 ? visible >= 0 : _commits[(int)offset].NextAtAcceptance <= visible)
         {
             ledger.Report(Anomaly.StaleOffset, $"{group} has offset {offset} after the commit of {visible}");
         }

@@ -21,6 +21,7 @@ internal sealed class GroupsPart : BackgroundPart
     private readonly NodeContext _node;
     private readonly MetadataPart _metadata;
     private readonly GroupLag _lag;
+    private readonly EmptyPartitions _empty;
 
     public GroupsPart(NodeContext node, MetadataPart metadata, PartitionTable partitions, PeerQuestions peers, IShareStateStore shareState)
         : base(node.NewTasks(node.Logging.CreateLogger<GroupMetrics>()))
@@ -32,6 +33,7 @@ internal sealed class GroupsPart : BackgroundPart
         Coordinator.Memory = new(
             Coordinator, GroupSizes.Of, node.Memory, MemoryUse.Groups, Tasks, node.Logging.CreateLogger<GroupCoordinator>());
         EndOffsets = new(partitions, peers, metadata.Image);
+        _empty = new(Coordinator, EndOffsets, partitions, Tasks);
         _lag = new(EndOffsets, node.Configuration.Monitoring.MaxSeries, node.Time);
         ShareLag = new ShareLag(shareState, EndOffsets, node.Time);
         node.History.GroupStatus = BlockersAsync;
@@ -51,14 +53,14 @@ internal sealed class GroupsPart : BackgroundPart
         new JoinGroupHandler(Coordinator),
         new SyncGroupHandler(Coordinator),
         new HeartbeatHandler(Coordinator),
-        new LeaveGroupHandler(Coordinator),
+        new LeaveGroupHandler(Coordinator, _empty),
         new OffsetCommitHandler(Coordinator, _metadata.Image),
-        new OffsetFetchHandler(Coordinator, _metadata.Image),
+        new OffsetFetchHandler(Coordinator, _empty, _metadata.Image),
         new OffsetDeleteHandler(Coordinator, _metadata.Image),
         new ListGroupsHandler(Coordinator),
         new DescribeGroupsHandler(Coordinator),
         new DeleteGroupsHandler(Coordinator),
-        new ConsumerGroupHeartbeatHandler(Coordinator),
+        new ConsumerGroupHeartbeatHandler(Coordinator, _empty),
         new ConsumerGroupDescribeHandler(Coordinator),
     ];
 

@@ -13,7 +13,8 @@ namespace Barnabas.Broker.Groups;
 /// the whole request; v3 adds throttling; v5 leader epochs (KIP-320); v7 can request offsets that no open transaction can change (KIP-447); v8 takes many
 /// groups (KIP-709); v9 adds the requesting member (KIP-848); v10 topic ids. Thread-safe.
 /// </summary>
-internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image) : GroupApiHandler<OffsetFetchRequest, OffsetFetchResponse>
+internal sealed class OffsetFetchHandler(GroupCoordinator groups, EmptyPartitions empty, Func<MetadataImage> image)
+    : GroupApiHandler<OffsetFetchRequest, OffsetFetchResponse>
 {
     private const short FirstVersionWithErrorOfAll = 2;
     private const short FirstVersionWithManyGroups = 8;
@@ -62,6 +63,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
             (shard, decision, some, reply) => decision.Reply(reply, [.. some.Select(question => shard.Offsets.Fetch(question.Group, requireStable, TopicIdOf))]),
             static answers => answers,
             static (_, error) => new() { ErrorCode = OfClients(error) }).ConfigureAwait(false);
+        await Task.WhenAll(answers.Select(answer => empty.OnFetchedAsync(context, answer))).ConfigureAwait(false);
         for (int i = 0; i < answers.Count; i++)
         {
             answers[i] = Complete(context, questions[i], answers[i]);

@@ -129,7 +129,7 @@ internal sealed class FetchMachine
                 _buffer.Remove(node);
                 records.Release();
             }
-            else if (!state.IsSuspended)
+            else if (!state.IsSuspended && !_assignment.AwaitsFirstCommit(state))
             {
                 readable ??= records;
             }

@@ -30,6 +30,14 @@ internal sealed class Assignment
 
     public IReadOnlyCollection<TopicPartition> Partitions => _partitions.Keys;
 
+    /// <summary>The partitions in which the group is not known to have an offset.</summary>
+    public HashSet<PartitionState> Uncommitted { get; } = [];
+
+    /// <summary>Whether the application gets no records of the <see cref="Uncommitted"/> partitions. Set by the application's thread.</summary>
+    public bool WaitsForFirstCommits { get; set; }
+
+    public bool AwaitsFirstCommit(PartitionState state) => WaitsForFirstCommits && Uncommitted.Contains(state);
+
     public PartitionState? Find(TopicPartition partition) => _partitions.GetValueOrDefault(partition);
 
     /// <exception cref="InvalidOperationException">The partition is not assigned to this consumer.</exception>
@@ -93,6 +101,7 @@ internal sealed class Assignment
         {
             _partitions.Remove(gone, out PartitionState? state);
             state!.Retire();
+            Uncommitted.Remove(state);
         }
 
         Generation++;
@@ -104,6 +113,7 @@ internal sealed class Assignment
             {
                 var state = new PartitionState(partition, this);
                 _partitions.Add(partition, state);
+                Uncommitted.Add(state);
                 MoveToEnd(state);
                 Activate(state);
             }

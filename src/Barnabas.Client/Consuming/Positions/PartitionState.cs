@@ -26,6 +26,9 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
     /// </summary>
     public Position Done => _done ?? Position;
 
+    /// <summary>The lowest position that this consumer has had in the partition's current topic; null before the first.</summary>
+    public Position? LowestPosition { get; private set; }
+
     /// <summary>The offset that the application has stored for its commits; null if there is none, or the position has been moved to before it.</summary>
     public OffsetAndMetadata? Stored { get; set; }
 
@@ -183,6 +186,7 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
         }
 
         Version = assignment.NextVersion();
+        LowestPosition = LowestPosition?.Offset <= position.Offset ? LowestPosition : position;
         Position = position;
         FetchPosition = position;
         Phase = PositionPhase.Fetching;
@@ -210,6 +214,12 @@ internal sealed class PartitionState(TopicPartition partition, Assignment assign
     {
         Reset(place);
         PendingReset = new(Partition, cause, place, FetchPosition.Offset);
+        if (cause == ResetCause.TopicRecreated)
+        {
+            // The group's offset has gone with the old topic.
+            LowestPosition = null;
+            assignment.Uncommitted.Add(this);
+        }
     }
 
     /// <summary>The application has taken records.</summary>

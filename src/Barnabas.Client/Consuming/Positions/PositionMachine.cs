@@ -82,6 +82,7 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
             if (committed.TryGetValue(state.Partition, out OffsetAndMetadata? offset))
             {
                 state.Seek(new(offset.Offset, offset.LeaderEpoch));
+                assignment.Uncommitted.Remove(state);
             }
             else
             {

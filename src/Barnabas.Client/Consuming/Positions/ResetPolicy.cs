@@ -18,7 +18,7 @@ internal class ResetPolicy(AutoOffsetReset? chosen)
     /// <summary>Whether all topics have been listed, so that any topic outside <see cref="_first"/> is new.</summary>
     private volatile bool _knowsAllTopics;
 
-    /// <summary>The number of partitions that each topic had at first, according to the group's offsets.</summary>
+    /// <summary>The number of partitions that each topic had at first, according to the notes in the group's offsets.</summary>
     private volatile Dictionary<string, int> _ofGroup = [];
     private volatile ClusterView _view = ClusterView.Empty;
 
@@ -43,15 +43,13 @@ internal class ResetPolicy(AutoOffsetReset? chosen)
 
     /// <summary>Receives the offsets of newly assigned partitions. Returns whether the policy needs all offsets of the group.</summary>
     public virtual bool OnCommitted(
-        IReadOnlyCollection<TopicPartition> partitions, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets) =>
-        chosen is null && partitions.Any(partition => partition.Partition > 0 && !offsets.ContainsKey(partition));
+        IReadOnlyCollection<TopicPartition> partitions, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets) => false;
 
-    /// <summary>Only hosted consumers note how many partitions a topic had. The offsets of other clients show which ones they knew.</summary>
+    /// <summary>Only hosted consumers note how many partitions a topic had.</summary>
     public virtual void OnGroupOffsets(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets) =>
         _ofGroup = offsets.GroupBy(static pair => pair.Key.Topic).ToDictionary(
             static topic => topic.Key,
-            static topic => topic.Min(static pair => CommitNote.Parse(pair.Value.Metadata).OldPartitions)
-                ?? (topic.Max(static pair => pair.Key.Partition) + 1));
+            static topic => topic.Min(static pair => CommitNote.Parse(pair.Value.Metadata).OldPartitions) ?? int.MaxValue);
 
     protected void Remember(IEnumerable<TopicView> described, bool areAll)
     {

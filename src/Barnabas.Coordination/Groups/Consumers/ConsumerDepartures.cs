@@ -35,7 +35,8 @@ internal sealed class ConsumerDepartures(GroupConversion conversion, MetadataHas
             decision.Append(ConsumerRecords.RegexTombstone(group.Id, regex));
         }
 
-        GroupEpochs.Bump(decision, group, hash.Of(subscriptions.Topics, decision.Topics), events.Logger);
+        long? emptySinceMs = members.Count == group.Members.Count ? decision.NowMs : null;
+        GroupEpochs.Bump(decision, group, hash.Of(subscriptions.Topics, decision.Topics), events.Logger, emptySinceMs);
     }
 
     /// <summary>

@@ -48,6 +48,9 @@ internal sealed class ConsumerGroup(string id) : Group(id)
     /// <summary>The hash of the subscribed topics' metadata, computed as Kafka does since 4.1.</summary>
     public long MetadataHash { get; private set; }
 
+    /// <summary>When the last member left, in milliseconds since the epoch; null if the current epoch did not begin that way.</summary>
+    public long? EmptySinceMs { get; internal set; }
+
     /// <summary>
     /// Whether the group has the record in which Kafka 4.0 kept the partition counts of subscribed topics. The hash has replaced it.
     /// </summary>
@@ -140,7 +143,16 @@ internal sealed class ConsumerGroup(string id) : Group(id)
 
     public override ErrorCode CheckDelete() => IsEmpty ? ErrorCode.None : ErrorCode.NonEmptyGroup;
 
-    public override long? RetentionBase(string topic, long commitTimestampMs, long nowMs) => IsSubscribedTo(topic) ? null : commitTimestampMs;
+    public override long? RetentionBase(string topic, long commitTimestampMs, long nowMs)
+    {
+        if (IsEmpty)
+        {
+            return Math.Max(commitTimestampMs, EmptySinceMs ?? commitTimestampMs);
+        }
+
+        // A regular expression may match any topic until it is resolved.
+        return IsSubscribedTo(topic) || Subscriptions.HasUnresolvedRegex ? null : commitTimestampMs;
+    }
 
     public override void AppendTombstones(Decision decision) => AppendTombstones(decision, static memberId => memberId);
 

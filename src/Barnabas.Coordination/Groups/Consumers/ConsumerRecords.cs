@@ -9,9 +9,10 @@ namespace Barnabas.Coordination.Groups.Consumers;
 /// <summary>Converts between consumer groups and their records.</summary>
 internal static class ConsumerRecords
 {
-    public static CoordinatorRecord Epoch(string groupId, int epoch, long metadataHash) =>
+    public static CoordinatorRecord Epoch(string groupId, int epoch, long metadataHash, long? emptySinceMs = null) =>
         new(ConsumerGroupMetadataKey.RecordType, new ConsumerGroupMetadataKey { GroupId = groupId },
-            new ConsumerGroupMetadataValue { Epoch = epoch, MetadataHash = metadataHash }, 0);
+            new ConsumerGroupMetadataValue { Epoch = epoch, MetadataHash = metadataHash, UnknownTaggedFields = EmptySinceField.Of(emptySinceMs) },
+            0);
 
     public static CoordinatorRecord EpochTombstone(string groupId) =>
         new(ConsumerGroupMetadataKey.RecordType, new ConsumerGroupMetadataKey { GroupId = groupId }, null, 0);

@@ -79,6 +79,7 @@ internal sealed class ConsumerReplay(GroupTable groups)
         }
 
         group.SetEpoch(value.Epoch, value.MetadataHash);
+        group.EmptySinceMs = EmptySinceField.In(value.UnknownTaggedFields);
     }
 
     private static void Replay(ConsumerGroup? group, string memberId, ConsumerGroupMemberMetadataValue? value)

@@ -9,10 +9,10 @@ internal static class GroupEpochs
     /// <summary>How long until a group checks its subscribed topics again without a change notification.</summary>
     public const long RefreshIntervalMs = int.MaxValue;
 
-    public static int Bump(Decision decision, ConsumerGroup group, long metadataHash, ILogger logger)
+    public static int Bump(Decision decision, ConsumerGroup group, long metadataHash, ILogger logger, long? emptySinceMs = null)
     {
         int epoch = group.Epoch + 1;
-        decision.Append(ConsumerRecords.Epoch(group.Id, epoch, metadataHash));
+        decision.Append(ConsumerRecords.Epoch(group.Id, epoch, metadataHash, emptySinceMs));
         logger.EpochBegins(group.Id, epoch, metadataHash);
         return epoch;
     }

@@ -38,6 +38,8 @@ internal sealed class GroupSubscriptions
 
     public IReadOnlyDictionary<string, ResolvedRegularExpression> Resolved => _resolved;
 
+    public bool HasUnresolvedRegex => _regexes.Keys.Any(regex => !_resolved.ContainsKey(regex));
+
     /// <summary>The latest time and the oldest version of the resolved expressions; zeros if there are none.</summary>
     public (long TimestampMs, long Version) LastResolution => _lastResolution ??= _resolved.Count == 0
         ? (0, 0)

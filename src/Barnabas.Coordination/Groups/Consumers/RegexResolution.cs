@@ -153,7 +153,7 @@ internal sealed partial class RegexResolution(GroupTable groups, IGroupConfigura
         long metadataHash = hash.Of(group.Subscriptions.With(wanted).Topics, decision.Topics);
         if (isChanged || metadataHash != group.MetadataHash)
         {
-            GroupEpochs.Bump(decision, group, metadataHash, logger);
+            GroupEpochs.Bump(decision, group, metadataHash, logger, group.EmptySinceMs);
             group.MetadataRefreshed(decision.NowMs + GroupEpochs.RefreshIntervalMs, group.Epoch + 1);
         }
     }

@@ -143,6 +143,7 @@ internal sealed partial class AddedPartitions(OffsetTable committed, PendingOffs
             CommitTimestampMs = lastCommitMs,
             ExpireTimestampMs = CommittedOffset.NeverExpires,
             TopicId = topic.Id,
+            IsRecordedStart = true,
 
             // Only the last record says that the work is done, because the records may take several batches.
             KnownPartitions = key == keys[^1] ? topic.PartitionCount : first,

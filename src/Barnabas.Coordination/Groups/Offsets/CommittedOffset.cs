@@ -27,6 +27,9 @@ internal readonly record struct CommittedOffset
     /// <summary>The partitions from this number on were added while the group had offsets in the topic. 0 if the record does not say.</summary>
     public int KnownPartitions { get; init; }
 
+    /// <summary>Whether the coordinator has recorded the start of an empty or added partition, and no client has committed there since.</summary>
+    public bool IsRecordedStart { get; init; }
+
     /// <summary>The offset of this record in the coordinator's partition.</summary>
     public required long RecordOffset { get; init; }
 
@@ -39,6 +42,7 @@ internal readonly record struct CommittedOffset
         ExpireTimestampMs = value.ExpireTimestamp,
         TopicId = value.TopicId,
         KnownPartitions = OffsetRecords.KnownPartitionsOf(value),
+        IsRecordedStart = OffsetRecords.IsRecordedStart(value),
         RecordOffset = recordOffset,
     };
 

@@ -38,6 +38,7 @@ internal sealed class GroupOffsets
         _newSimpleGroup = newSimpleGroup;
         _deleted = new(_committed, _pending);
         Added = new AddedPartitions(_committed, _pending, _deleted, logger);
+        Starts = new RecordedStarts(groups, _committed, _pending, _deleted, Added);
         _sweep = new(groups, _committed, _pending, _deleted, Added, configuration, logger);
     }
 
@@ -51,6 +52,8 @@ internal sealed class GroupOffsets
     internal DeletedTopics Deleted => _deleted;
 
     internal AddedPartitions Added { get; }
+
+    internal RecordedStarts Starts { get; }
 
     /// <summary>
     /// <c>OffsetCommit</c>. Topics are given by name and must exist; an empty topic id is filled in from the catalog. An error of the group or the

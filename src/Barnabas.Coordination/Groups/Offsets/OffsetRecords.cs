@@ -25,7 +25,7 @@ internal static class OffsetRecords
             ExpireTimestamp = offset.ExpireTimestampMs,
             LeaderEpoch = expires ? -1 : offset.LeaderEpoch,
             TopicId = expires ? Guid.Empty : offset.TopicId,
-            UnknownTaggedFields = expires || offset.KnownPartitions == 0 ? null : [KnownPartitionsField(offset.KnownPartitions)],
+            UnknownTaggedFields = expires ? null : FieldsOf(offset),
         };
         return new(OffsetCommitKey.RecordType, Key(key), value, expires ? ExpiringVersion : Version);
     }
@@ -37,6 +37,21 @@ internal static class OffsetRecords
         value.UnknownTaggedFields?.Find(static field => field.Tag == ExtensionTags.KnownPartitions) is { Data.Length: >= sizeof(int) } found
             ? Math.Max(0, BinaryPrimitives.ReadInt32BigEndian(found.Data.Span))
             : 0;
+
+    /// <inheritdoc cref="CommittedOffset.IsRecordedStart"/>
+    public static bool IsRecordedStart(OffsetCommitValue value) =>
+        value.UnknownTaggedFields?.Exists(static field => field.Tag == ExtensionTags.RecordedStart) == true;
+
+    private static List<RawTaggedField>? FieldsOf(in CommittedOffset offset)
+    {
+        List<RawTaggedField>? fields = offset.KnownPartitions == 0 ? null : [KnownPartitionsField(offset.KnownPartitions)];
+        if (offset.IsRecordedStart)
+        {
+            (fields ??= []).Add(new RawTaggedField(ExtensionTags.RecordedStart, ReadOnlyMemory<byte>.Empty));
+        }
+
+        return fields;
+    }
 
     private static RawTaggedField KnownPartitionsField(int count)
     {

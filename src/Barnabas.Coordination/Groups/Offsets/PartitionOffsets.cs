@@ -14,8 +14,8 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
     private int[] _partitions = new int[1];
     private Entry[] _offsets = new Entry[1];
 
-    /// <summary>There are several only if the topic has grown or was created again, or if some offsets are older than topic ids.</summary>
-    private (Guid Id, int KnownPartitions)[] _topics = [];
+    /// <summary>What many offsets have in common. There are only a few of these, for example one more when the topic grows.</summary>
+    private (Guid Id, int KnownPartitions, bool IsRecordedStart)[] _topics = [];
 
     public int Count { get; private set; }
 
@@ -95,11 +95,11 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
 
     private Entry Pack(in CommittedOffset offset)
     {
-        int topic = Array.IndexOf(_topics, (offset.TopicId, offset.KnownPartitions));
+        int topic = Array.IndexOf(_topics, (offset.TopicId, offset.KnownPartitions, offset.IsRecordedStart));
         if (topic < 0)
         {
             topic = _topics.Length;
-            _topics = [.. _topics, (offset.TopicId, offset.KnownPartitions)];
+            _topics = [.. _topics, (offset.TopicId, offset.KnownPartitions, offset.IsRecordedStart)];
         }
 
         return new Entry(
@@ -116,6 +116,7 @@ internal sealed class PartitionOffsets : IReadOnlyList<CommittedOffset>
         LeaderEpoch = entry.LeaderEpoch,
         TopicId = _topics[entry.Topic].Id,
         KnownPartitions = _topics[entry.Topic].KnownPartitions,
+        IsRecordedStart = _topics[entry.Topic].IsRecordedStart,
     };
 
     private readonly record struct Entry(

@@ -147,7 +147,15 @@ internal sealed class StreamsGroup(string id) : Group(id)
 
     public override ErrorCode CheckDelete() => IsEmpty ? ErrorCode.None : ErrorCode.NonEmptyGroup;
 
-    public override long? RetentionBase(string topic, long commitTimestampMs, long nowMs) => IsSubscribedTo(topic) ? null : commitTimestampMs;
+    public override long? RetentionBase(string topic, long commitTimestampMs, long nowMs)
+    {
+        if (IsEmpty)
+        {
+            return Math.Max(commitTimestampMs, EmptySinceField.In(Metadata.UnknownTaggedFields) ?? commitTimestampMs);
+        }
+
+        return IsSubscribedTo(topic) ? null : commitTimestampMs;
+    }
 
     public override void AppendTombstones(Decision decision) => StreamsRecords.AppendGroupTombstones(decision, Id, _members.Keys);
 

@@ -94,7 +94,8 @@ internal sealed class StreamsMembership(GroupTable groups, IGroupConfiguration c
         StreamsTimers.Cancel(decision, group.Id, member.Id);
         StreamsRecords.AppendMemberTombstones(decision, group.Id, member.Id);
         var last = group.Metadata;
-        decision.Append(StreamsRecords.NextEpoch(group, last.MetadataHash, last.ValidatedTopologyEpoch, last.LastAssignmentConfigs));
+        long? emptySinceMs = group.Members.Count == 1 ? decision.NowMs : null;
+        decision.Append(StreamsRecords.NextEpoch(group, last.MetadataHash, last.ValidatedTopologyEpoch, last.LastAssignmentConfigs, emptySinceMs));
         if (group.Members.Count == 1)
         {
             // An empty group has nothing to assign, and its next member does not wait for the assignment interval.

@@ -26,7 +26,11 @@ internal static class StreamsRecords
 
     /// <summary>Starts the group's next epoch. The epochs of topology descriptions belong to a plug-in of Apache Kafka, and are only carried over.</summary>
     public static CoordinatorRecord NextEpoch(
-        StreamsGroup group, long metadataHash, int validatedTopologyEpoch, List<StreamsGroupMetadataValue.LastAssignmentConfig>? configs) =>
+        StreamsGroup group,
+        long metadataHash,
+        int validatedTopologyEpoch,
+        List<StreamsGroupMetadataValue.LastAssignmentConfig>? configs,
+        long? emptySinceMs = null) =>
         Epoch(group.Id, new()
         {
             Epoch = group.Epoch + 1,
@@ -35,6 +39,7 @@ internal static class StreamsRecords
             LastAssignmentConfigs = configs ?? [],
             StoredDescriptionTopologyEpoch = group.Metadata.StoredDescriptionTopologyEpoch,
             FailedDescriptionTopologyEpoch = group.Metadata.FailedDescriptionTopologyEpoch,
+            UnknownTaggedFields = EmptySinceField.Of(emptySinceMs),
         });
 
     public static CoordinatorRecord Topology(string groupId, StreamsTopology? topology) =>

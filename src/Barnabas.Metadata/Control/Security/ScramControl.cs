@@ -31,7 +31,7 @@ internal static class ScramControl
 
             if (!error.IsFailure)
             {
-                records.AddRange(TokenRemovals(image, record!));
+                records.AddRange(EndsPassword(image, record!) ? TokenRemovals(image, user.Key) : []);
                 records.Add(new(record!, 0));
             }
 
@@ -41,14 +41,17 @@ internal static class ScramControl
         return ControllerResults.InBatches(records, response);
     }
 
-    /// <summary>Deleting a user's last credential removes the user's delegation tokens, which would go on logging in as that user.</summary>
-    private static IEnumerable<VersionedRecord> TokenRemovals(MetadataImage image, IMetadataRecord change) =>
-        change is RemoveUserScramCredentialRecord removal && !image.Scram.Credentials.ContainsKey((removal.Name, removal.Mechanism == Sha256 ? Sha512 : Sha256))
-            ? image.DelegationTokens.Tokens.Values.Where(token => token.Owner == $"User:{removal.Name}")
-                .Select(static token => token.TokenId)
-                .Order(StringComparer.Ordinal)
-                .Select(static id => new VersionedRecord(new RemoveDelegationTokenRecord { TokenId = id }, 0))
-            : [];
+    /// <summary>Whether a change makes one of its user's passwords invalid. With a new salt, the same password looks like another.</summary>
+    private static bool EndsPassword(MetadataImage image, IMetadataRecord change) =>
+        change is not UserScramCredentialRecord next
+        || (image.Scram.Credentials.TryGetValue((next.Name, next.Mechanism), out var old) && !old.StoredKey.Span.SequenceEqual(next.StoredKey.Span));
+
+    /// <summary>Whoever knew the old password could have created these tokens, which would go on logging in as the user.</summary>
+    private static IEnumerable<VersionedRecord> TokenRemovals(MetadataImage image, string user) =>
+        image.DelegationTokens.Tokens.Values.Where(token => token.Owner == $"User:{user}")
+            .Select(static token => token.TokenId)
+            .Order(StringComparer.Ordinal)
+            .Select(static id => new VersionedRecord(new RemoveDelegationTokenRecord { TokenId = id }, 0));
 
     private static (ApiError, IMetadataRecord?) Delete(MetadataImage image, AlterUserScramCredentialsRequest.ScramCredentialDeletion deletion)
     {

@@ -27,7 +27,7 @@ public sealed partial class DefaultResetTests : ScriptedConsumers
     }
 
     [Fact]
-    public async Task Only_a_partition_beyond_the_groups_offsets_starts_at_its_beginning()
+    public async Task An_old_partition_starts_at_its_end_whichever_others_have_offsets()
     {
         Cluster.AddTopic("grown", 3);
         TopicPartition[] partitions = [T0, .. Enumerable.Range(0, 3).Select(static index => new TopicPartition("grown", index))];
@@ -43,7 +43,7 @@ public sealed partial class DefaultResetTests : ScriptedConsumers
             positions.Add(await Time.RunAsync(consumer.PositionAsync(partition, Token).AsTask()));
         }
 
-        Assert.Equal([2, 2, 1, 0], positions);
+        Assert.Equal([2, 2, 1, 2], positions);
     }
 
     [Theory]

@@ -56,7 +56,7 @@ public sealed class ConsumerCommitTests
         Assert.Equal(ErrorCode.None, group.CheckOffsetCommit("", null, -1, false, 2));
         Assert.Equal(ErrorCode.UnknownMemberId, group.CheckOffsetCommit("a", null, 2, false, 9));
         Assert.Equal(ErrorCode.None, group.CheckDelete());
-        Assert.Equal(7, group.RetentionBase("foo", 7, 9));
+        Assert.Equal(_consumers.Bench.NowMs, group.RetentionBase("foo", 7, 9));
     }
 
     [Fact]

@@ -84,6 +84,11 @@ public sealed class ConsumerGroupOffsetsTests
         Assert.Equal(ErrorCode.NonEmptyGroup, DeleteGroup());
 
         _group.Leave("a");
+        Bench.Advance(RetentionMs / 2);
+        Bench.Restart();
+        Bench.Advance((RetentionMs / 2) - 1);
+        Assert.Equal([0], Committed());
+
         Bench.Advance(CheckMs);
 
         Assert.Equal(0, Bench.Shard.Offsets.Count);

@@ -42,6 +42,8 @@ internal sealed class FakeGroup(string id) : Group(id)
 
     public override bool IsDisposable => IsEmpty;
 
+    internal override IEnumerable<string> TopicsToCommit => Subscribed;
+
     public static CoordinatorRecord Tombstone(string id) => new(GroupMetadataKey.RecordType, new GroupMetadataKey { Group = id }, null, 0);
 
     public override ErrorCode CheckOffsetCommit(string memberId, string? instanceId, int memberEpoch, bool isTransactional, short apiVersion)

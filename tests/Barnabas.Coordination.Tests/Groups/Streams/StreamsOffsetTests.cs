@@ -66,6 +66,9 @@ public sealed class StreamsOffsetTests
         Bench.Advance(2 * Bench.Configuration.Broker.OffsetsRetentionMs);
         Assert.Equal((1, ErrorCode.NonEmptyGroup), (Bench.Shard.Offsets.Count, Delete()));
         a.Leave();
+        Bench.Restart();
+        Bench.Advance(Bench.Configuration.Broker.OffsetsRetentionMs - 1);
+        Assert.Equal(1, Bench.Shard.Offsets.Count);
         _streams.Written();
 
         if (expires)

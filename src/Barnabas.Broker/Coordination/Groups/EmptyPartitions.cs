@@ -1,0 +1,112 @@
+using System.Runtime.CompilerServices;
+using Barnabas.Broker.Background;
+using Barnabas.Broker.Partitions;
+using Barnabas.Broker.Requests;
+using Barnabas.Coordination.Groups;
+using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Coordination.Runtime;
+using Barnabas.Protocol.Errors;
+using OffsetFetchResponseGroup = Barnabas.Protocol.Messages.OffsetFetchResponse.OffsetFetchResponseGroup;
+using PartitionOffsets = Barnabas.Coordination.Groups.Offsets.PartitionOffsets;
+
+namespace Barnabas.Broker.Groups;
+
+/// <summary>
+/// Asks the partitions' leaders what <see cref="RecordedStarts"/> needs to know. It does so only when a member looks for its
+/// offsets or leaves, so an idle partition costs nothing. After a failure, the client's reset policy applies. Thread-safe.
+/// </summary>
+internal sealed class EmptyPartitions(GroupCoordinator groups, EndOffsets endOffsets, PartitionTable partitions, NodeTasks tasks)
+{
+    /// <summary>A leader that hangs delays a member's request for no longer than this. The work then goes on in the background.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Records the starts of the empty partitions for which a fetch has found no offset. The response stays as it is.</summary>
+    public Task OnFetchedAsync(RequestContext context, OffsetFetchResponseGroup fetched)
+    {
+        List<(string Topic, int Partition)> missing =
+        [
+            .. from topic in fetched.Topics
+               let lacking = topic.Partitions.FindAll(static partition => partition is { CommittedOffset: < 0, ErrorCode: ErrorCode.None })
+               where lacking.Count > 0 && context.Has(Right.ReadTopic, topic.Name)
+               from partition in lacking
+               select (topic.Name, partition.PartitionIndex),
+        ];
+        string owner = context.Connection.MemoryOwner;
+        return missing.Count > 0 && context.Has(Right.ReadGroup, fetched.GroupId)
+            ? RunAsync("recording the starts of empty partitions", () => RecordAsync(owner, fetched.GroupId, missing))
+            : Task.CompletedTask;
+    }
+
+    /// <summary>
+    /// Withdraws the starts of a group that has had records, but has committed nothing when a member leaves. Such a group
+    /// relies on its reset policy, and would otherwise read all those records again after every restart.
+    /// </summary>
+    public Task OnLeftAsync(string group) => RunAsync("withdrawing the starts of a group without commits", () => WithdrawAsync(group));
+
+    private async Task RunAsync(string name, Func<Task> work) =>
+        await tasks.RunAsync(name, work).WaitAsync(MaxWait, tasks.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private async Task RecordAsync(string owner, string group, List<(string Topic, int Partition)> missing)
+    {
+        HashSet<string>? subscribed = await AskAsync(group, (shard, _) => shard.Offsets.Starts.TopicsOf(group)).ConfigureAwait(false);
+        missing.RemoveAll(id => subscribed?.Contains(id.Topic) != true);
+        BoundsTable logs = await BoundsOfAsync(missing).ConfigureAwait(false);
+        ReadOnlyMemory<PartitionStart> left = missing.Distinct().Select(id => StartIfEmpty(logs, id.Topic, id.Partition)).OfType<PartitionStart>().ToArray();
+        while (!left.IsEmpty)
+        {
+            var record = groups.WithinBudget<StrongBox<int>>(
+                owner,
+                group,
+                _ => (long)left.Length * PartitionOffsets.BytesPerOffset,
+                (shard, decision, reply) => decision.Reply(reply, new StrongBox<int>(shard.Offsets.Starts.Record(decision, group, left.Span))));
+            var answer = await tasks.UntilStopping(groups.AskAsync(group, record)).ConfigureAwait(false);
+            left = left[(answer.Response?.Value ?? left.Length)..];
+        }
+    }
+
+    private async Task WithdrawAsync(string group)
+    {
+        var starts = await AskAsync(group, (shard, _) => shard.Offsets.Starts.OfGroupWithoutCommits(group)).ConfigureAwait(false) ?? [];
+        BoundsTable logs = await BoundsOfAsync(starts.Select(static start => (start.Topic, start.Partition))).ConfigureAwait(false);
+        bool hasMore = starts.Exists(start => BoundsTable.BoundsIn(logs.Of(start.Topic), start.Partition).End > start.Offset);
+        while (hasMore)
+        {
+            var isDone = await AskAsync(group, (shard, decision) => new StrongBox<bool>(shard.Offsets.Starts.TryWithdraw(decision, group)))
+                .ConfigureAwait(false);
+            hasMore = isDone is { Value: false };
+        }
+    }
+
+    /// <summary>Returns null if the coordinator has failed or moved.</summary>
+    private async Task<T?> AskAsync<T>(string group, Func<GroupShard, Decision, T> decide)
+        where T : class
+    {
+        var asking = groups.AskAsync<T>(group, (shard, decision, reply) => decision.Reply(reply, decide(shard, decision)));
+        return (await tasks.UntilStopping(asking).ConfigureAwait(false)).Response;
+    }
+
+    private async Task<BoundsTable> BoundsOfAsync(IEnumerable<(string Topic, int Partition)> wanted)
+    {
+        BoundsTable logs = endOffsets.NewTable();
+        foreach (var (topic, partition) in wanted)
+        {
+            BoundsTable.Choose(logs.Of(topic), partition);
+        }
+
+        await endOffsets.FillAsync(logs).ConfigureAwait(false);
+        return logs;
+    }
+
+    private PartitionStart? StartIfEmpty(BoundsTable logs, string topic, int index)
+    {
+        var bounds = BoundsTable.BoundsIn(logs.Of(topic), index);
+        if (bounds.Start is not { } start || bounds.End != start)
+        {
+            return null;
+        }
+
+        // A new leader's high watermark may lag behind its records. Other brokers refuse to answer until it has caught up.
+        bool hasRecords = partitions.Find(topic, index, out Partition? led) == ErrorCode.None && led!.Log.LogEndOffset != start;
+        return hasRecords ? null : new PartitionStart(topic, logs.Image.Find(topic)!.Id, index, start);
+    }
+}
