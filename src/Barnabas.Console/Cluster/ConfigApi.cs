@@ -1,5 +1,6 @@
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Metadata.Balancing;
+using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Plans;
 using Barnabas.Operations.Settings;
@@ -53,7 +54,7 @@ internal static class ConfigApi
             ["isSensitive"] = entry.IsSensitive,
 
             // Brokers take a security setting only with a listener's prefix.
-            ["isReadOnly"] = entry.IsReadOnly || entry.Name.Split('.')[0] is "ssl" or "sasl",
+            ["isReadOnly"] = (entry.IsReadOnly && !IsOwnTopicKey(entry.Name)) || entry.Name.Split('.')[0] is "ssl" or "sasl",
             ["isPerBroker"] = table.TryFind(entry.Name, out var known) && known.UpdateMode == ConfigUpdateMode.PerBroker,
         });
 
@@ -74,6 +75,10 @@ internal static class ConfigApi
                 ["isPerBroker"] = key.UpdateMode == ConfigUpdateMode.PerBroker,
             };
         return listed.Concat(unset);
+
+        // Such a key is called read-only just to keep other tools from copying it.
+        bool IsOwnTopicKey(string key) =>
+            table == ConfigTable.Topic && OwnKey.Find(Metadata.Images.ConfigResourceType.Topic, key) is not null;
     }
 
     private static async Task AlterAsync(ApiCall call, ConfigResource resource)

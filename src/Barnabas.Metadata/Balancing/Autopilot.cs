@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Barnabas.Metadata.Balancing;
 
 /// <summary>Decides what a cluster does without a command. Pure, and owned by one loop.</summary>
@@ -28,7 +30,12 @@ internal sealed class Autopilot
             .ToDictionary(static key => key, key => _offlineSinceMs.GetValueOrDefault(key, nowMs));
         var lost = _offlineSinceMs.Where(pair => healAfterMs >= 0 && nowMs - pair.Value >= healAfterMs);
         Goals goals = settings with { Lost = [.. lost.Select(static pair => pair.Key.Broker).Order()] };
-        if (Refusal is not null || cluster.Journal.OfType<CommandEntry>().Any())
+        if (cluster.Journal.OfType<CommandEntry>().Any())
+        {
+            return goals with { UpTo = Goal.Factor, Growth = ImmutableDictionary<string, int>.Empty };
+        }
+
+        if (Refusal is not null)
         {
             return goals with { UpTo = Goal.Factor };
         }

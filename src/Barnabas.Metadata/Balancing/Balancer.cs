@@ -2,6 +2,7 @@ using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 using static Barnabas.Metadata.Balancing.SettingChanges;
 
 namespace Barnabas.Metadata.Balancing;
@@ -67,6 +68,23 @@ internal sealed class Balancer(IBrokerRequests brokers, Func<long> nowMs)
         }
 
         await trial.SendAsync(brokers, IBrokerRequests.AnyBroker).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Keeps the topics of these partitions from growing with the cluster, by assigning the partitions to the replicas that
+    /// they have. Apache Kafka may refuse that for single partitions, which does not matter, because its topics do not grow.
+    /// </summary>
+    /// <exception cref="BalancingException">The request has failed.</exception>
+    public async Task PinAsync(int controller, IEnumerable<PartitionSnapshot> partitions)
+    {
+        var topics = partitions.Select(static p => new AlterPartitionReassignmentsRequest.ReassignableTopic
+        {
+            Name = p.Topic.Name,
+            Partitions = [new() { PartitionIndex = p.Index, Replicas = [.. p.Target ?? p.Replicas] }],
+        });
+        var request = new AlterPartitionReassignmentsRequest { Topics = [.. topics] };
+        var response = await brokers.SendAsync(controller, request).ConfigureAwait(false);
+        BalancingException.ThrowIfFailed(response.ErrorCode, "reassign partitions", response.ErrorMessage);
     }
 
     private async Task WriteSettingsAsync(Round round)
@@ -136,7 +154,7 @@ internal sealed class Balancer(IBrokerRequests brokers, Func<long> nowMs)
 
         void OnResult(MoveEntry step, ErrorCode code, string? message)
         {
-            string text = $"moves {step.Route}, {BalanceText.Reason(step.Goal)}";
+            string text = $"moves {step.Route}, {step.Reason}";
             if (code != ErrorCode.None)
             {
                 text = $"cannot move {step.Route}: {BalancingException.Describe(code, message)}";
@@ -215,6 +233,11 @@ internal sealed class Balancer(IBrokerRequests brokers, Func<long> nowMs)
                 {
                     PartitionIndex = move.Partition.Index,
                     Replicas = target(move),
+
+                    // Only a new factor is somebody's choice of replicas.
+                    UnknownTaggedFields = move.Goal == Goal.Factor
+                        ? null
+                        : [new RawTaggedField(ExtensionTags.BalancerMove, ReadOnlyMemory<byte>.Empty)],
                 }),
             ],
         });

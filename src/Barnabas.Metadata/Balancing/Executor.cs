@@ -156,7 +156,8 @@ internal sealed class Executor
 
         if (partition.IsMoving || partition.Leader < 0 || !partition.Replicas.SequenceEqual(move.Partition.Replicas)
             || (move.Goal is not (Goal.Drain or Goal.Factor) && round.Goals.IsExcluded(name.Topic))
-            || NextStep(round.Cluster, move, partition) is not { } step)
+            || NextStep(round.Cluster, move, partition) is not { } step
+            || (step.IsGrowth && !round.Goals.Growth.ContainsKey(name.Topic)))
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Protocol.Java;
 
 namespace Barnabas.Metadata.Balancing;
@@ -31,6 +32,9 @@ internal sealed record Goals(Goal UpTo = Goal.Leaders)
 
     /// <summary>The replication factors that were asked for, by topic.</summary>
     public IReadOnlyDictionary<string, int> Factors { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>The replicas that topics should have at least, although nobody has asked. They are added as if they had been lost.</summary>
+    public IReadOnlyDictionary<string, int> Growth { get; init; } = ImmutableDictionary<string, int>.Empty;
 
     /// <summary>Topics that move only if an operator drains them or changes their factor.</summary>
     public Func<string, bool> IsExcluded { get; init; } = static _ => false;

@@ -97,6 +97,11 @@ internal sealed record MoveEntry(PartitionName Partition, int[] From, int[] To, 
     /// <summary>The brokers that make a copy.</summary>
     public int[] Receivers => Disk is { } disk ? [disk.Broker] : [.. To.Except(From)];
 
+    /// <summary>Whether it follows <see cref="Goals.Growth"/>. That has no goal of its own, which earlier releases could not read.</summary>
+    public bool IsGrowth => Goal == Goal.Heal && To.Length > From.Length;
+
+    public string Reason => IsGrowth ? "to grow with the cluster" : BalanceText.Reason(Goal);
+
     public string Route => Disk is { } disk
         ? $"to {disk.Path} of broker {disk.Broker}"
         : $"from {string.Join(',', From)} to {string.Join(',', To)}";

@@ -33,7 +33,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
 
     public void FindNeeds()
     {
-        if (goals is { DrainedBroker: null, Lost: [], Factors.Count: 0 })
+        if (goals is { DrainedBroker: null, Lost: [], Factors.Count: 0, Growth.Count: 0 })
         {
             return;
         }
@@ -85,7 +85,8 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
     private string? Examine(Placement p)
     {
         PartitionSnapshot partition = p.Partition;
-        int factor = goals.Factors.GetValueOrDefault(partition.Topic.Name, p.Sites.Count);
+        int grown = Math.Max(p.Sites.Count, goals.Growth.GetValueOrDefault(partition.Topic.Name));
+        int factor = goals.Factors.GetValueOrDefault(partition.Topic.Name, grown);
         int[] drained = Array.FindAll(partition.Replicas, id => goals.Drains(cluster, partition, id));
         int[] lost = Array.FindAll(partition.Replicas, id => goals.GivesUp(cluster, partition, id));
         bool isConcerned = drained.Length + lost.Length > 0 || (partition.IsMoving
@@ -128,7 +129,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         {
             ([_, ..], _) => Goal.Heal,
             (_, [_, ..]) => Goal.Drain,
-            _ => Goal.Factor,
+            _ => grown > p.Sites.Count ? Goal.Heal : Goal.Factor,
         };
         _unplaced.Add(new Need(p, leaving, factor, goal));
         return null;
@@ -142,7 +143,7 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
             p.Remove(LeastUseful(p, need.Leaving), Goal.Factor);
         }
 
-        return Replace(need) && Grow(p, need.Factor);
+        return Replace(need) && Grow(p, need.Factor, need.Goal == Goal.Heal ? Goal.Heal : Goal.Factor);
     }
 
     private static int LeastUseful(Placement p, List<Site> leaving) => p.Sites.Index().MaxBy(slot => (
@@ -187,11 +188,11 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         p.InRackOf(target, -1) > p.InRackOf(old, -1)
         || (old.Broker.IsUp && p.InRackOf(target, -1, onlyLive: true) > p.InRackOf(old, -1, onlyLive: true));
 
-    private bool Grow(Placement p, int factor)
+    private bool Grow(Placement p, int factor, Goal goal)
     {
-        while (p.Sites.Count < factor && layout.BestFor(p, -1, Goal.Factor, static (_, _, _) => true) is { } target)
+        while (p.Sites.Count < factor && layout.BestFor(p, -1, goal, static (_, _, _) => true) is { } target)
         {
-            p.Insert(p.Sites.Count, target.NextSite(), Goal.Factor);
+            p.Insert(p.Sites.Count, target.NextSite(), goal);
         }
 
         return p.Sites.Count == factor;
@@ -209,8 +210,9 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         }
 
         // The loop logs each new text, so this one leaves out the size, which changes.
+        string lack = leaving.Count == 0 ? "gets no further replica" : "is not healed";
         return goal == Goal.Heal
-            ? $"is not healed, because that would fill a disk to more than {Volume.MaxPercent} %. Add a broker, or make room"
+            ? $"{lack}, because that would fill a disk to more than {Volume.MaxPercent} %. Add a broker, or make room"
             : $"needs {Wording.Size(p.Needed)}, and no broker that could take it has that much room. "
                 + "Add a broker, or make room";
 

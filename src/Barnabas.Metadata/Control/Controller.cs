@@ -237,6 +237,19 @@ internal sealed class Controller
     /// <inheritdoc cref="ConfigControl.EndExemptions"/>
     internal ControllerResult<bool> EndExemptions(ControllerContext context) => ConfigControl.EndExemptions(Image, context.NowMs);
 
+    /// <summary>Call this periodically. The reply says whether the <see cref="StoredMinimum"/> was removed.</summary>
+    internal ControllerResult<bool> RemoveStoredMinimumWhenDue(Func<IEnumerable<int>> voters)
+    {
+        if (!StoredMinimum.IsDue(Image, Options, voters))
+        {
+            return ControllerResults.Reply(false);
+        }
+
+        Options.Inform("The cluster-wide min.insync.replicas=1, which Apache Kafka and releases up to 0.9.0 store by themselves, is removed. "
+            + "A topic with three replicas now needs two in sync. If you want 1, set it again with barnabas configs, and it stays");
+        return ConfigControl.RemoveStoredMinimum(Image);
+    }
+
     /// <summary>Call this periodically. The reply says whether the check was due.</summary>
     internal ControllerResult<bool> RemoveExpiredTokensWhenDue(ControllerContext context)
     {

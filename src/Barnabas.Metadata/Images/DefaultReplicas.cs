@@ -13,7 +13,7 @@ internal static class DefaultReplicas
 
     /// <summary>
     /// A feature that is never finalized. A broker offers it if, as a leader, it requires at least the default minimum.
-    /// Apache Kafka, earlier releases and a broker with a lower value in its file do not.
+    /// Apache Kafka, earlier releases and a broker with a lower value in its file do not. Since 0.11.0, controllers offer it likewise.
     /// </summary>
     public const string MinInSyncFeature = "barnabas.default.min.isr";
 

@@ -63,7 +63,7 @@ internal static class ImageWriter
     {
         foreach (TopicImage topic in topics.ById.Values.OrderBy(t => t.Name, StringComparer.Ordinal))
         {
-            yield return new(TopicImage.RecordOf(topic.Name, topic.Id, topic.Origin), 0);
+            yield return new(TopicImage.RecordOf(topic.Name, topic.Id, topic.Origin, topic.HasDefaultFactor), 0);
             for (int id = 0; id < topic.Partitions.Length; id++)
             {
                 yield return new(topic.Partitions[id].ToRecord(topic.Id, id, version), version.PartitionRecordVersion);

@@ -62,7 +62,7 @@ internal sealed class MetadataDelta(MetadataImage image)
             case RemoveUserScramCredentialRecord record: ChangeScram().Replay(record); break;
             case DelegationTokenRecord record: ChangeTokens().Replay(record); break;
             case RemoveDelegationTokenRecord record: ChangeTokens().Replay(record); break;
-            case NoOpRecord: break;
+            case NoOpRecord record: Replay(record); break;
             case BeginTransactionRecord or EndTransactionRecord or AbortTransactionRecord:
                 throw new MetadataRecordException("Metadata transactions are resolved before a delta sees the records.");
             default:
@@ -93,6 +93,14 @@ internal sealed class MetadataDelta(MetadataImage image)
             && MirrorSetting.Parse(mark) is { SourceCluster: MirrorSetting.Backup, IsOriginal: false })
         {
             ChangeTopics().SetOrigin(record.ResourceName, mark);
+        }
+    }
+
+    private void Replay(NoOpRecord record)
+    {
+        if (DefaultFactor.NoteIn(record) is var (topicId, isMarked))
+        {
+            ChangeTopics().SetDefaultFactor(topicId, isMarked);
         }
     }
 

@@ -13,6 +13,7 @@ internal sealed class TopicDelta
         Id = id;
         Image = image;
         Origin = image?.Origin;
+        HasDefaultFactor = image is { HasDefaultFactor: true };
     }
 
     public string Name { get; }
@@ -28,6 +29,9 @@ internal sealed class TopicDelta
     /// <inheritdoc cref="TopicImage.Origin"/>
     internal string? Origin { get; set; }
 
+    /// <inheritdoc cref="TopicImage.HasDefaultFactor"/>
+    internal bool HasDefaultFactor { get; set; }
+
     /// <summary>The topic after the delta. Null until the delta is applied.</summary>
     internal TopicImage? Result { get; private set; }
 
@@ -38,7 +42,7 @@ internal sealed class TopicDelta
     /// <summary>Lists all partitions of a topic as new.</summary>
     internal static TopicDelta Creating(TopicImage topic)
     {
-        var delta = new TopicDelta(topic.Name, topic.Id, null) { Origin = topic.Origin };
+        var delta = new TopicDelta(topic.Name, topic.Id, null) { Origin = topic.Origin, HasDefaultFactor = topic.HasDefaultFactor };
         delta._changes.Capacity = topic.Partitions.Length;
         for (int id = 0; id < topic.Partitions.Length; id++)
         {
@@ -70,6 +74,10 @@ internal sealed class TopicDelta
             partitions[_changes.GetKeyAtIndex(i)] = _changes.GetValueAtIndex(i);
         }
 
-        return Result = new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions)) { Origin = Origin };
+        return Result = new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions))
+        {
+            Origin = Origin,
+            HasDefaultFactor = HasDefaultFactor,
+        };
     }
 }

@@ -22,8 +22,13 @@ internal sealed class TopicsDelta(TopicsImage image)
     /// <summary>What the delta means for one broker's replicas.</summary>
     public LocalReplicaChanges LocalChanges(int brokerId) => LocalReplicaChanges.Of(this, brokerId);
 
-    internal void Replay(TopicRecord record) =>
-        Create(new TopicDelta(record.Name, record.TopicId, null) { Origin = TopicImage.OriginIn(record) });
+    internal void Replay(TopicRecord record) => Create(new TopicDelta(record.Name, record.TopicId, null)
+    {
+        Origin = TopicImage.OriginIn(record),
+        HasDefaultFactor = DefaultFactor.IsIn(record),
+    });
+
+    internal void SetDefaultFactor(Guid topicId, bool isMarked) => Change(topicId, nameof(NoOpRecord)).HasDefaultFactor = isMarked;
 
     /// <summary>Settings may name a topic that does not exist.</summary>
     internal void SetOrigin(string name, string mark)
@@ -49,6 +54,7 @@ internal sealed class TopicsDelta(TopicsImage image)
         TopicDelta topic = Change(record.TopicId, nameof(PartitionChangeRecord));
         PartitionRegistration partition = topic.Partition(record.PartitionId)
             ?? throw new MetadataRecordException($"A {nameof(PartitionChangeRecord)} names partition {record.PartitionId} of topic {topic.Name}, which does not exist.");
+        topic.HasDefaultFactor &= !DefaultFactor.IsEndedBy(record, partition);
         topic.Set(record.PartitionId, partition.Merge(record));
     }
 

@@ -37,6 +37,7 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind VotersMissing = Warning("voters-missing", blocksRestarts: true);
     public static readonly ProblemKind ReplicaDamaged = Warning("replica-damaged", blocksRestarts: true);
     public static readonly ProblemKind PartitionsUnderReplicated = Warning("partitions-under-replicated", blocksRestarts: true);
+    public static readonly ProblemKind TopicsGrowing = Warning("topics-growing", blocksRestarts: true);
     public static readonly ProblemKind RestoreUnfinished = Warning("restore-unfinished", blocksRestarts: false);
     public static readonly ProblemKind DiskSlow = Warning("disk-slow", blocksRestarts: false);
     public static readonly ProblemKind DiskNearlyFull = Warning("disk-nearly-full", blocksRestarts: false);

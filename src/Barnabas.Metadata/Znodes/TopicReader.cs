@@ -104,7 +104,11 @@ internal sealed class TopicReader(KnownZnodes znodes, ZnodeErrors errors, bool d
                 return [];
             }
 
-            records.Insert(0, new TopicRecord { Name = topic.Name, TopicId = topic.Id });
+            records.Insert(0, TopicImage.RecordOf(topic.Name, topic.Id, origin: null, topic.HasDefaultFactor));
+        }
+        else if (old.HasDefaultFactor != topic.HasDefaultFactor)
+        {
+            records.Add(DefaultFactor.Note(topic.Id, topic.HasDefaultFactor).Message);
         }
 
         if (settings is not null && (old is null || !settings.ToHashSet().SetEquals(image.Configurations.OfTopic(topic.Name))))

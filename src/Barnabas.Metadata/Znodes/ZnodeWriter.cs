@@ -81,7 +81,8 @@ internal sealed class ZnodeWriter(int nodeId, int controllerEpoch)
                where !OmitsStates && partition.New.PartitionEpoch != TopicZnodes.NoEpoch && !ImageDifference.HaveSameState(partition.Old, partition.New)
                select new ZnodeChange(KafkaPaths.State(topic.Name, partition.Index), TopicZnodes.WriteState(partition.New, controllerEpoch)) { Version = partition.New.PartitionEpoch },
         ];
-        if (changed.Any(static partition => !ImageDifference.HaveSameReplicas(partition.Old, partition.New)))
+        if (old?.HasDefaultFactor != topic.HasDefaultFactor
+            || changed.Any(static partition => !ImageDifference.HaveSameReplicas(partition.Old, partition.New)))
         {
             // A replica is added to the assignment before it appears in the partition state, and is removed from the state before the assignment.
             bool grows = changed.Any(static partition => partition.New.Replicas.Except(partition.Old?.Replicas ?? []).Any());

@@ -70,6 +70,17 @@ internal class BalanceWork : IAsyncDisposable
         return true;
     });
 
+    /// <summary>Keeps topics from growing with the cluster.</summary>
+    public Task PinAsync(IReadOnlySet<string> topics) => RetryAsync(async () =>
+    {
+        ClusterSnapshot cluster = await _balancer.Reader.ReadAsync().ConfigureAwait(false);
+        var chosen = cluster.Partitions.Values.Where(p => topics.Contains(p.Topic.Name))
+            .OrderBy(static p => p.IsMoving)
+            .DistinctBy(static p => p.Topic.Name);
+        await _balancer.PinAsync(cluster.Controller, chosen).ConfigureAwait(false);
+        return true;
+    });
+
     public Task DelayAsync(long milliseconds) =>
         Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _time, Cancellation);
 

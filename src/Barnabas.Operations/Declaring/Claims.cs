@@ -3,6 +3,7 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using Barnabas.Client.Administration.Security;
+using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Rules;
 
 namespace Barnabas.Operations.Declaring;
@@ -13,7 +14,7 @@ namespace Barnabas.Operations.Declaring;
 /// </summary>
 internal sealed class Claims
 {
-    private const string KeyPrefix = "barnabas.applied.";
+    private const string KeyPrefix = OwnKey.ClaimPrefix;
 
     /// <summary>A key may have 32,767 bytes.</summary>
     private const int HashesPerKey = 2000;

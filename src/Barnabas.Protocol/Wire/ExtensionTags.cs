@@ -42,4 +42,6 @@ internal static class ExtensionTags
     public const int FailureSource = 0xBA84;
     public const int EmptySince = 0xBA88;
     public const int RecordedStart = 0xBA89;
+    public const int DefaultFactor = 0xBA8C;
+    public const int BalancerMove = 0xBA8D;
 }

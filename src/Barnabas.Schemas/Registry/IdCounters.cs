@@ -11,6 +11,9 @@ internal sealed record IdCounters(ImmutableDictionary<string, int> Highest, Immu
     public static IdCounters Empty { get; } =
         new(ImmutableDictionary<string, int>.Empty, ImmutableSortedSet.Create<string>(StringComparer.Ordinal), ImmutableDictionary<string, int>.Empty);
 
+    /// <summary>New ids of all contexts are higher, because an earlier topic may have given out those up to this one.</summary>
+    public int Floor { get; init; }
+
     public int HighestIn(string context) => Highest.GetValueOrDefault(context);
 
     public IdCounters Seen(string context, int id) =>

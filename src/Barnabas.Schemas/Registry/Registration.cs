@@ -124,7 +124,9 @@ internal sealed class Registration(RegistryState state, SchemaParser parser, Pro
         _subject.HighestVersion < int.MaxValue ? _subject.HighestVersion + 1 : throw NotPermitted($"Subject {_subject.Name} has no versions left.");
 
     private int NextId() =>
-        state.Ids.HighestIn(Context) is < int.MaxValue and var highest ? highest + 1 : throw NotPermitted($"Context {Context} has no ids left.");
+        Math.Max(state.Ids.HighestIn(Context), state.Ids.Floor) is < int.MaxValue and var highest
+            ? highest + 1
+            : throw NotPermitted($"Context {Context} has no ids left.");
 
     private static RegistryException NotPermitted(string message) => new(RegistryErrorCode.NotPermitted, message);
 }

@@ -37,6 +37,12 @@ internal sealed class RegistryState
     /// <summary>An estimate of its memory.</summary>
     public long Bytes => Catalog.Size.Bytes + Settings.Bytes + ((long)BytesPerContext * Ids.Highest.Count);
 
+    /// <summary>The highest id of any context.</summary>
+    public int HighestId => Ids.Highest.Values.DefaultIfEmpty().Max();
+
+    /// <summary>Returns this state with another <see cref="IdCounters.Floor"/>.</summary>
+    public RegistryState WithIdsAbove(int floor) => new(Catalog, Settings, Ids with { Floor = floor }, Keys, _sequence);
+
     /// <summary>Replays a record, whatever it contains.</summary>
     /// <param name="key">Empty if the record has none.</param>
     /// <param name="value">Empty for a tombstone.</param>

@@ -121,7 +121,7 @@ internal sealed class RegistryApi(string clusterId, RegistryMemory? memory = nul
     {
         RegistryRecord[] records = [.. decision.Records, .. after.Repairs()];
         return SizeOf(records) <= MaxBatchBytes
-            ? decision with { Records = records }
+            ? decision with { Records = records, After = after }
             : Refuse(RegistryErrorCode.TooLarge, $"The change needs more than {MaxBatchBytes} bytes in the topic. Split it into smaller ones.");
     }
 

@@ -9,4 +9,8 @@ namespace Barnabas.Schemas.Rest;
 /// Whether a replica may send the response without catching up with the leader, because later records cannot make it wrong.
 /// Otherwise it catches up, and decides again if that changed its state.
 /// </param>
-internal readonly record struct RegistryDecision(RegistryResponse Response, IReadOnlyList<RegistryRecord> Records, bool SafeWhenBehind);
+internal readonly record struct RegistryDecision(RegistryResponse Response, IReadOnlyList<RegistryRecord> Records, bool SafeWhenBehind)
+{
+    /// <summary>The state that the records lead to. Null if there are none.</summary>
+    public RegistryState? After { get; init; }
+}

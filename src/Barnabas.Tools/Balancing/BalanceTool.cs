@@ -118,7 +118,7 @@ internal sealed class BalanceTool : Tool
             if (cluster.Partitions.TryGetValue(move.Partition, out var partition) && move.IsRunningIn(partition))
             {
                 long bytes = move.Receivers.Length * partition.Bytes;
-                listing.Add($"{move.Partition}", move.Route, BalanceText.Reason(move.Goal), move.CopiedIn(partition), bytes);
+                listing.Add($"{move.Partition}", move.Route, move.Reason, move.CopiedIn(partition), bytes);
             }
         }
 

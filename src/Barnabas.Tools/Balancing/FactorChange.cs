@@ -41,6 +41,13 @@ internal static class FactorChange
         BalancePlan plan = PlanReport.Show(run, cluster with { Partitions = lowered.ToDictionary(static p => p.Name) }, goals);
         await work.RequireRightsAsync(plan).ConfigureAwait(false);
 
+        // The controller learns of the choice from the moves, which a topic with that factor does not have.
+        var unmoved = factors.Keys.Except(plan.Moves.Select(static move => move.Partition.Topic.Name)).ToHashSet();
+        if (factor < DefaultReplicas.MaxFactor && unmoved.Count > 0)
+        {
+            await work.PinAsync(unmoved).ConfigureAwait(false);
+        }
+
         // In this order the minimum is never above the number of replicas.
         await SetMinimumAsync(topics.FindAll(topic => MinimumOf(topic) < InheritedBy(topic))).ConfigureAwait(false);
         Round last = await work.ExecuteAsync(cluster, goals).ConfigureAwait(false);

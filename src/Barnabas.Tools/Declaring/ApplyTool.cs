@@ -66,7 +66,7 @@ internal sealed class ApplyTool : Tool
 
         Show(run, changes, check.Losses.ToLookup(static loss => loss.Topic, static loss => loss.Cost));
         await run.Results.FlushAsync(run.Cancellation).ConfigureAwait(false);
-        run.Context.Error.WriteLines(planned.Kept());
+        run.Context.Error.WriteLines(planned.Kept().Concat(planned.Unrecorded()));
         List<string> obstacles =
         [
             .. from loss in run.Has(AllowLoss) ? [] : check.Losses

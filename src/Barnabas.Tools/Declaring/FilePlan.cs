@@ -66,6 +66,18 @@ internal sealed class FilePlan
                select $"{one.Subject} stays, because the owner {_others[claim]} declares it too.";
     }
 
+    /// <summary>
+    /// Warns of files that seem to have been applied before, but have no record. Apache Kafka loses the record if a tool
+    /// replaces all cluster-wide settings.
+    /// </summary>
+    public IEnumerable<string> Unrecorded() =>
+        from file in _files.Owners
+        where RecordOf(file.Key).Count == 0
+        where Revocable().Select(static one => Claims.On(one.Subject, one.Key))
+            .Any(claim => file.Value.Claims.Contains(claim) && !_others.ContainsKey(claim))
+        select $"The cluster has no record of {file.Value.Path}, so users and rights that were deleted from that file stay. "
+            + "If it was applied before, compare it with the output of 'barnabas export'.";
+
     /// <summary>The teams of the files that another owner has declared, each with that owner.</summary>
     public IEnumerable<(Subject Team, string Owner)> TakenTeams() =>
         from team in _files.Prefixes.Select(TeamOf)

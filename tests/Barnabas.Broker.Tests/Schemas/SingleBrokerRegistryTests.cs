@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Schemas;
 using Barnabas.Broker.Tests.Embedding;
+using Barnabas.Metadata.Control;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -91,12 +92,87 @@ public sealed class SingleBrokerRegistryTests
         await using var node = await EmbeddedBroker.StartAsync();
         await node.Broker.RegisterAsync("a", 1);
 
-        await node.CallAsync(new DeleteTopicsRequest { TopicNames = [Topic], TimeoutMs = 30_000 }, 4);
+        await ForgetAsync(node, SchemaLedger.GuardKey);
+        Assert.Equal(ErrorCode.None, await DeleteTopicAsync(node));
         await node.CreateTopicAsync(Topic, 1, ("cleanup.policy", "compact"));
         await RestoreAsync(node, id: 7, CompressionCodec.None);
 
         Assert.Equal(40403, (await node.Broker.GetAsync("/schemas/ids/1")).ErrorCode);
         Assert.Equal(RegistryCalls.Schema(7), await node.Broker.SchemaAsync(7));
+    }
+
+    [Fact]
+    public async Task The_topic_stays_while_it_has_a_schema_and_its_ids_outlive_it()
+    {
+        await using var node = await EmbeddedBroker.StartAsync();
+        await node.Broker.RegisterAsync("a", 1);
+
+        _ = (await node.Broker.CallAsync("DELETE", "/subjects/a")).Ok;
+        Assert.Equal(ErrorCode.PolicyViolation, await DeleteTopicAsync(node));
+        _ = (await node.Broker.CallAsync("DELETE", "/subjects/a?permanent=true")).Ok;
+        Assert.Equal(ErrorCode.None, await DeleteTopicAsync(node));
+
+        Assert.Equal(1001, await node.Broker.RegisterAsync("b", 2));
+        await node.RestartAsync();
+        Assert.Equal(1001, await node.Broker.RegisterAsync(":.other:b", 3));
+        Assert.Equal(ErrorCode.PolicyViolation, await DeleteTopicAsync(node));
+    }
+
+    [Fact]
+    public async Task A_deliberate_reset_begins_with_the_first_id()
+    {
+        await using var node = await EmbeddedBroker.StartAsync();
+        await node.Broker.RegisterAsync("a", 1);
+
+        await ForgetAsync(node, SchemaLedger.GuardKey);
+        Assert.Equal(ErrorCode.None, await DeleteTopicAsync(node));
+        await ForgetAsync(node, SchemaLedger.IdsKey);
+
+        Assert.Equal(1, await node.Broker.RegisterAsync("b", 2));
+    }
+
+    [Fact]
+    public async Task Only_the_first_id_of_a_block_changes_the_metadata()
+    {
+        await using var node = await EmbeddedBroker.StartAsync();
+        await node.Broker.RegisterAsync("a", 1);
+        var settings = node.Broker.Image.Configurations;
+        await RestoreAsync(node, id: 999, CompressionCodec.None);
+
+        Assert.Equal(1000, await node.Broker.RegisterAsync("b", 2));
+        Assert.Same(settings, node.Broker.Image.Configurations);
+
+        Assert.Equal(1001, await node.Broker.RegisterAsync("c", 3));
+        Assert.Equal(2000, SchemaLedger.In(node.Broker.Image)!.Ceiling);
+    }
+
+    [Fact]
+    [Slow]
+    public async Task The_topic_of_an_earlier_release_is_guarded_without_a_call()
+    {
+        await using var node = await EmbeddedBroker.StartAsync();
+        await node.Broker.RegisterAsync("a", 1);
+        await ForgetAsync(node, SchemaLedger.GuardKey);
+        await ForgetAsync(node, SchemaLedger.IdsKey);
+
+        await node.RestartAsync();
+
+        await QuorumSite.UntilAsync(() => SchemaLedger.In(node.Broker.Image) is { Ceiling: 1000 });
+        Assert.Equal(ErrorCode.PolicyViolation, await DeleteTopicAsync(node));
+    }
+
+    [Fact]
+    public async Task The_topic_of_another_registry_is_left_alone()
+    {
+        await using var node = await EmbeddedBroker.StartAsync();
+        await node.CreateTopicAsync(Topic, 1, ("cleanup.policy", "compact"));
+        await RestoreAsync(node, id: 7, CompressionCodec.None);
+        await node.RestartAsync();
+
+        Assert.Equal(RegistryCalls.Schema(7), await node.Broker.SchemaAsync(7));
+
+        Assert.Null(SchemaLedger.In(node.Broker.Image));
+        Assert.Equal(ErrorCode.None, await DeleteTopicAsync(node));
     }
 
     [Fact]
@@ -206,6 +282,16 @@ public sealed class SingleBrokerRegistryTests
             TestContext.Current.CancellationToken);
 
         Assert.Equal((200, 403), (fromThere.Status, (await node.Broker.TryRegisterAsync("orders-value", 2, "alice")).Status));
+    }
+
+    private static async Task<ErrorCode> DeleteTopicAsync(EmbeddedBroker node) =>
+        (await node.CallAsync(new DeleteTopicsRequest { TopicNames = [Topic], TimeoutMs = 30_000 }, 4)).Responses[0].ErrorCode;
+
+    private static async Task ForgetAsync(EmbeddedBroker node, string key)
+    {
+        var deletion = new IncrementalAlterConfigsRequest.AlterableConfig { Name = key, ConfigOperation = 1, Value = null };
+        var request = new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = 4, ResourceName = "", Configs = [deletion] }] };
+        Assert.Equal(ErrorCode.None, (await node.CallAsync(request, 1)).Responses[0].ErrorCode);
     }
 
     private static Task<EmbeddedBroker> StartGuardedAsync() =>

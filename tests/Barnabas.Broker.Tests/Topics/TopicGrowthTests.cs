@@ -2,6 +2,7 @@ using Barnabas.Broker.Tests.Cluster;
 using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Broker.Topics;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Messages;
 
@@ -57,6 +58,48 @@ public sealed class TopicGrowthTests
     }
 
     [Fact]
+    [Slow]
+    public async Task Users_topic_grows_unless_it_is_excluded_and_leaves_no_setting_behind()
+    {
+        await using var site = await QuorumSite.StartWithDefaultReplicasAsync();
+        KafkaBroker first = await StartAsync(1);
+        await using var admin = ZooKeeperSite.AdminOf(first);
+        (await admin.CreateTopicsAsync([new NewTopic("orders", 2), new NewTopic("scratch"), new NewTopic("chosen", 1, 1)])).EnsureSuccess();
+        await QuorumSite.UntilWrittenAsync(first, "orders");
+
+        await StartAsync(2);
+        await StartAsync(3);
+
+        await QuorumSite.UntilAsync(() => InSync(first, "orders") == 3 && first.Image.Configurations.Resources.IsEmpty);
+        Assert.Equal((1, 1), (InSync(first, "scratch"), InSync(first, "chosen")));
+
+        Task<KafkaBroker> StartAsync(int id) => site.StartBrokerAsync(id, settings: "barnabas.balancer.exclude.topics=scratch");
+    }
+
+    [Fact]
+    [Slow]
+    public async Task Users_topic_grows_in_ZooKeeper_mode_unless_its_replicas_were_chosen()
+    {
+        await using var site = await ZooKeeperSite.StartAsync();
+        KafkaBroker first = await site.StartBrokerAsync(1);
+        await using var admin = ZooKeeperSite.AdminOf(first);
+        (await admin.CreateTopicsAsync([new NewTopic("orders"), new NewTopic("chosen")])).EnsureSuccess();
+        var choice = new AlterPartitionReassignmentsRequest { Topics = [new() { Name = "chosen", Partitions = [new() { Replicas = [1] }] }] };
+        await Wait.UntilAsync(async () =>
+        {
+            await ZooKeeperSite.CallAsync(first, choice, 0);
+            return first.Image.Topics.Find("chosen") is { HasDefaultFactor: false };
+        });
+
+        await site.StartBrokerAsync(2);
+        await QuorumSite.UntilAsync(() => InSync(first, "orders") == 2);
+        await site.StartBrokerAsync(3);
+
+        await QuorumSite.UntilAsync(() => InSync(first, "orders") == 3);
+        Assert.Equal(1, InSync(first, "chosen"));
+    }
+
+    [Fact]
     public async Task Growth_that_waits_for_a_dead_broker_says_so()
     {
         await using var site = await QuorumSite.StartAsync();
@@ -99,4 +142,7 @@ public sealed class TopicGrowthTests
         };
         Assert.Equal(expected, step);
     }
+
+    private static int InSync(KafkaBroker broker, string topic) =>
+        broker.Image.Topics.Find(topic)!.Partitions.Min(static partition => partition.Isr.Length);
 }

@@ -99,6 +99,7 @@ internal sealed class TestController
         if (WithDefaultMinInSync.Contains(id))
         {
             request.Features.Add(new BrokerRegistrationRequest.Feature { Name = DefaultReplicas.MinInSyncFeature, MaxSupportedVersion = 1 });
+            request.Features.Add(new BrokerRegistrationRequest.Feature { Name = DefaultFactor.Feature, MaxSupportedVersion = 1 });
         }
 
         return Apply(Controller.RegisterBroker(request, Context));

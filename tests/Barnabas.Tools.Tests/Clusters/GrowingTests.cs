@@ -7,6 +7,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Consuming;
 using Barnabas.Tools.Tests.Running;
+using Barnabas.Tools.Tests.Status;
 
 namespace Barnabas.Tools.Tests.Clusters;
 
@@ -57,7 +58,6 @@ public sealed class GrowingTests : IAsyncDisposable
         await Poll.UntilAsync("the internal topics have grown", Bound, () => TopicGrowth.MarkOf("__consumer_offsets", first.Image) is null);
         await RunAsync("topics", 1, "--alter --topic .* --replication-factor 3");
 
-        await RunAsync("configs", 1, "--alter --broker-defaults --delete-config min.insync.replicas");
         foreach (string topic in (string[])["grown", "__consumer_offsets"])
         {
             await Poll.UntilAsync($"{topic} needs two replicas in sync", Bound, async () =>
@@ -69,6 +69,28 @@ public sealed class GrowingTests : IAsyncDisposable
         await Poll.UntilAsync("the others know that node 1 has left", Bound, () => _nodes[^2..].TrueForAll(static node => !node.Image.Cluster.IsActive(1)));
         Assert.Equal(before, await ContentsAsync(2));
         await RunAsync("topics", 3, "--create --topic later --replication-factor 2");
+    }
+
+    [Fact]
+    public async Task Status_names_a_topic_until_it_has_grown_and_a_chosen_factor_stays()
+    {
+        KafkaBroker first = await StartAsync(Configure(1, InCluster(1)));
+        var person = new OnCall(Address(1));
+        await person.RunAsync("topics --create --topic orders");
+        await person.RunAsync("topics --create --topic scratch");
+        await person.RunAsync("topics --alter --topic scratch --replication-factor 1");
+
+        // The balancer refuses to work while only some brokers have a rack.
+        string file = Configure(2, [.. InCluster(2)[1..3], "process.roles=broker", "broker.rack=b"]);
+        (await OurTool.RunAsync("storage", ["format", "-t", first.ClusterId, "-c", file])).Succeeded();
+        KafkaBroker second = await StartAsync(file);
+        Assert.DoesNotContain("scratch", $"{await person.SeesAmongOthersAsync("topics-growing", "orders")}");
+
+        await second.StopAsync();
+        await StartAsync(Configure(2, [.. InCluster(2)[1..3], "process.roles=broker"]));
+        await Poll.UntilAsync("orders has grown", Bound, () => first.Image.Topics.Partition("orders", 0)!.Isr.Length == 2);
+        await person.SeesNoProblemAsync();
+        Assert.Single(first.Image.Topics.Partition("scratch", 0)!.Replicas);
     }
 
     public async ValueTask DisposeAsync()

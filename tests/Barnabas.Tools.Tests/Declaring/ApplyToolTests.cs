@@ -182,6 +182,24 @@ public sealed class ApplyToolTests : IAsyncLifetime
         Assert.Equal("Nothing to change.\n", (await ApplyAsync(Mine, "--dry-run")).Out);
     }
 
+    [Fact]
+    public async Task The_record_of_a_file_survives_a_replacement_of_all_settings_and_its_loss_is_reported()
+    {
+        string file = $"users: {{ shop: {Password} }}";
+        Assert.DoesNotContain("no record", (await ApplyAsync(file)).Succeeded().Error);
+
+        var nothing = new Dictionary<Client.Administration.Configs.ConfigResource, IReadOnlyDictionary<string, string>>
+        {
+            [Client.Administration.Configs.ConfigResource.AllBrokers] = new Dictionary<string, string>(),
+        };
+        (await _kafka.Admin.AlterConfigsAsync(nothing)).EnsureSuccess();
+        Assert.DoesNotContain("no record", (await ApplyAsync(file)).Succeeded().Error);
+
+        string record = Assert.Single(Image.Configurations.Of(ConfigResource.ClusterDefault).Keys);
+        await As(TestUser.Admin).RunAsync($"configs --alter --broker-defaults --delete-config {record}");
+        Assert.Contains("no record of", (await ApplyAsync(file)).Succeeded().Error);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -223,6 +223,9 @@ public sealed class RoundTripTests : Workstation
         await Until.ReachedAsync("only _schemas is left", async () => await TopicsAsync() is ["_schemas"]);
         Assert.Contains("Keeping _schemas", await ErrorAsync($"{delete} _sch.*"));
 
+        const string Release = "--alter --broker-defaults --delete-config barnabas.schema.registry.guard";
+        Assert.Contains(Release, (await Kafka.Admin.DeleteTopicsAsync(["_schemas"]))["_schemas"].Error?.Message);
+        await LinesAsync($"configs --bootstrap-server {Kafka.BootstrapServers} {Release}");
         await LinesAsync($"{delete} other.*,_schemas");
         await Until.ReachedAsync("_schemas is gone", async () => await TopicsAsync() is []);
 

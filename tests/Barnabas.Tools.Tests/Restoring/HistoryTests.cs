@@ -55,6 +55,7 @@ public sealed class HistoryTests
         (await http.PostAsJsonAsync($"{site.Kafka.SchemaRegistryUrl}/subjects/a/versions", new { schema = "\"int\"" })).EnsureSuccessStatusCode();
         await CommitAsync(site, 2);
         await site.NextPointAsync();
+        await ConfigureAsync(site, "--entity-type brokers --entity-default --delete-config barnabas.schema.registry.guard");
         (await site.Kafka.Admin.DeleteTopicsAsync(["orders", "_schemas"])).EnsureSuccess();
         await site.NextPointAsync(count: 4);
 

@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
@@ -11,7 +12,7 @@ namespace Barnabas.Broker.Balancing;
 /// Balances and heals the cluster, if no running broker with a lower id does. Two loops may overlap for a while, which
 /// the journal allows for. Owned by one task.
 /// </summary>
-internal sealed class BalancerLoop(NodeContext node, Func<MetadataImage> image, IBrokerRequests brokers, BalancerReport report)
+internal sealed class BalancerLoop(NodeContext node, INodeMetadata metadata, IBrokerRequests brokers, BalancerReport report)
 {
     private const long BusyIntervalMs = 2000;
     private const long IdleIntervalMs = 30_000;
@@ -27,7 +28,7 @@ internal sealed class BalancerLoop(NodeContext node, Func<MetadataImage> image, 
     public async Task TickAsync()
     {
         BrokerConfiguration configuration = node.Current.Value;
-        ClusterImage cluster = image().Cluster;
+        ClusterImage cluster = metadata.Image.Cluster;
         if (NowMs < _dueMs && ReferenceEquals(configuration, _seen.Configuration) && ReferenceEquals(cluster, _seen.Cluster))
         {
             return;
@@ -90,6 +91,7 @@ internal sealed class BalancerLoop(NodeContext node, Func<MetadataImage> image, 
         {
             Throttle = configuration.Get(BalancerConfigs.BalancerThrottle),
             IsExcluded = Goals.Exclusion(configuration.Get(BalancerConfigs.BalancerExcludeTopics)),
+            Growth = GrowingTopics.Factors(metadata, configuration),
         };
         Round round = await balancer.StepAsync(cluster, pilot.GoalsFor(cluster, settings, healAfterMs, NowMs)).ConfigureAwait(false);
         round.Refusals.InsertRange(0, pilot.Refusal is { } refusal ? [refusal] : []);

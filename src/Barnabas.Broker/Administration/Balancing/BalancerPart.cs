@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Balancing;
 
 /// <summary>
-/// Runs a <see cref="BalancerLoop"/> while <c>barnabas.balancer.mode</c> is on, or the journal has work that belongs to
-/// no command. Otherwise it has no timer and no connection. Thread-safe.
+/// Runs a <see cref="BalancerLoop"/> while <c>barnabas.balancer.mode</c> is on, a topic has to grow, or the journal has work
+/// that belongs to no command. Otherwise it has no timer and no connection. Thread-safe.
 /// </summary>
 internal sealed class BalancerPart(NodeContext node, NodeLinks links, MetadataPart metadata)
     : BackgroundPart(node.NewTasks(node.Logging.CreateLogger<BalancerPart>())), IMetadataPublisher
@@ -23,6 +23,9 @@ internal sealed class BalancerPart(NodeContext node, NodeLinks links, MetadataPa
     private readonly BalancerReport _report = new(node.History, node.Logging.CreateLogger<BalancerPart>());
     private IReadOnlyDictionary<string, string> _settings = new Dictionary<string, string>();
     private bool _hasStarted;
+
+    /// <summary>False once no topic was found to lack replicas, until the brokers or their settings change.</summary>
+    private bool _mayGrow = true;
     private volatile bool _isRunning;
 
     public override IEnumerable<IMetadataPublisher> Subscribers => [this];
@@ -43,11 +46,12 @@ internal sealed class BalancerPart(NodeContext node, NodeLinks links, MetadataPa
 
     public void OnMetadataChange(MetadataChange change)
     {
-        if (change.Delta.Configurations is not null)
+        if (change.Delta.Configurations is not null || change.Delta.Cluster is not null)
         {
             lock (_gate)
             {
                 _settings = change.Image.Configurations.Of(ConfigResource.ClusterDefault);
+                _mayGrow |= change.Delta.Cluster is not null || change.Delta.Configurations is { ReconfiguresBrokers: true };
             }
 
             StartIfWanted();
@@ -57,7 +61,9 @@ internal sealed class BalancerPart(NodeContext node, NodeLinks links, MetadataPa
     private bool IsWanted()
     {
         var journal = _settings.Keys.Select(JournalEntry.Parse).OfType<JournalEntry>();
+        _mayGrow = _mayGrow && GrowingTopics.Lagging(metadata.Image(), node.Current.Value).Any();
         return node.Current.Value.Get(BalancerConfigs.BalancerMode) != BalancerConfigs.Off
+            || _mayGrow
             || (journal.Any(static entry => entry is not RateEntry { Broker.Length: > 0 }) && !journal.OfType<CommandEntry>().Any());
     }
 
@@ -97,7 +103,7 @@ internal sealed class BalancerPart(NodeContext node, NodeLinks links, MetadataPa
         string listener = node.Configuration.InterBrokerListenerName;
         var options = links.To(listener, $"broker-{node.Id}-balancer", node.Logging.CreateLogger<BalancerPart>());
         await using var peers = new PeerLinks(listener, options, Tasks, new Random(node.Options.Seed));
-        var loop = new BalancerLoop(node, metadata.Image, new PeerRequests(node.Id, peers, metadata.Image, Tasks), _report);
+        var loop = new BalancerLoop(node, metadata.Source, new PeerRequests(node.Id, peers, metadata.Image, Tasks), _report);
         while (KeepsRunning())
         {
             await loop.TickAsync().ConfigureAwait(false);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
@@ -14,7 +13,7 @@ namespace Barnabas.Broker.Topics;
 /// </summary>
 internal static class TopicGrowth
 {
-    private const string MarkPrefix = BrokerConfiguration.GrowthMarkPrefix;
+    private const string MarkPrefix = OwnKey.GrowthPrefix;
 
     public static int? MarkOf(string topic, MetadataImage image) =>
         NumberOf(image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(MarkPrefix + topic));

@@ -39,7 +39,7 @@ internal static class Registration
             ],
             Features =
             [
-                .. SupportedFeatures.All.Concat(RulesOf(configuration)).Select(static feature => new ControllerRegistrationRequest.Feature
+                .. SupportedFeatures.All.Concat(CommonFeaturesOf(configuration)).Select(static feature => new ControllerRegistrationRequest.Feature
                 {
                     Name = feature.Key,
                     MinSupportedVersion = feature.Value.Min,
@@ -98,7 +98,11 @@ internal static class Registration
     }
 
     private static IEnumerable<KeyValuePair<string, VersionRange>> OwnFeaturesOf(BrokerConfiguration configuration) =>
-        [.. StoreOf(configuration), .. RulesOf(configuration), .. MinInSyncOf(configuration)];
+        [.. StoreOf(configuration), .. CommonFeaturesOf(configuration)];
+
+    /// <summary>Those of our own features that controllers offer too.</summary>
+    private static IEnumerable<KeyValuePair<string, VersionRange>> CommonFeaturesOf(BrokerConfiguration configuration) =>
+        [.. RulesOf(configuration), .. MinInSyncOf(configuration), .. GrowthOf(configuration)];
 
     /// <summary>Only the file counts, because the controller knows the dynamic values.</summary>
     private static IEnumerable<KeyValuePair<string, VersionRange>> MinInSyncOf(BrokerConfiguration configuration) =>
@@ -117,6 +121,9 @@ internal static class Registration
 
     private static IEnumerable<KeyValuePair<string, VersionRange>> RulesOf(BrokerConfiguration configuration) =>
         configuration.ZooKeeper.IsMigrating ? [] : [KeyValuePair.Create(TopicRules.Feature, new VersionRange(0, 1))];
+
+    private static IEnumerable<KeyValuePair<string, VersionRange>> GrowthOf(BrokerConfiguration configuration) =>
+        configuration.ZooKeeper.IsMigrating ? [] : [KeyValuePair.Create(DefaultFactor.Feature, new VersionRange(0, 1))];
 
     /// <summary>A broker in ZooKeeper mode offers only the version that it uses with other brokers, so that the quorum cannot leave them behind.</summary>
     private static IEnumerable<KeyValuePair<string, VersionRange>> FeaturesOf(ZooKeeperSettings zooKeeper) => SupportedFeatures.All.Select(feature =>

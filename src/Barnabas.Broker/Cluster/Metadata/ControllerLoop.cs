@@ -400,6 +400,7 @@ internal sealed class ControllerLoop : IDecisionLoop, IQuorumListener, IAsyncDis
             || HasMoreAfter(static (controller, context) => controller.ElectLeadersWhenDue(context))
             || HasMoreAfter(static (controller, context) => controller.RemoveExpiredTokensWhenDue(context))
             || HasMoreAfter(static (controller, context) => controller.EndExemptions(context))
+            || HasMoreAfter((controller, _) => controller.RemoveStoredMinimumWhenDue(() => Quorum.Voters.Select(static voter => voter.NodeId)))
             || HasMoreAfter(static (controller, _) => controller.Migration.FinalizeWhenDue(controller.Image));
         if (_areDutiesQueued)
         {

@@ -29,7 +29,8 @@ internal static class SettingChanges
             var type = (ConfigResourceType)resource.ResourceType;
             var owner = new ConfigResource(type, resource.ResourceName);
             yield return Of(owner, result.ErrorCode, $"replaced all settings of {Owner(type, owner.Name)}");
-            foreach (string key in before.Configurations.Of(owner).Keys.Except(resource.Configs.Select(static config => config.Name)))
+            var omitted = before.Configurations.Of(owner).Keys.Except(resource.Configs.Select(static config => config.Name));
+            foreach (string key in omitted.Where(key => !OwnKey.Survives(type, key)))
             {
                 yield return OfKey(owner, result.ErrorCode, $"removed {Key(type, key, SecretText.Hidden)}", key, before);
             }

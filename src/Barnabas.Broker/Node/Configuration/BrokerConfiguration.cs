@@ -1,4 +1,6 @@
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Metadata.Control.Configs;
+using Barnabas.Metadata.Images;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Raft.Consensus;
@@ -12,12 +14,6 @@ namespace Barnabas.Broker.Configuration;
 /// </summary>
 public sealed class BrokerConfiguration
 {
-    /// <summary>Cluster-wide settings whose names begin with this mark the internal topics that still have to gain replicas.</summary>
-    internal const string GrowthMarkPrefix = "barnabas.growing.topic.";
-
-    /// <summary>Begins the keys in which <c>barnabas apply</c> records what a file has declared.</summary>
-    private const string ClaimMarkPrefix = "barnabas.applied.";
-
     private static readonly Dictionary<string, string> Nothing = [];
     private readonly ConfigLayers _layers;
 
@@ -374,14 +370,14 @@ public sealed class BrokerConfiguration
     {
         HashSet<string> names = [.. ConfigTable.Broker.Definitions.Where(definition => !definition.IsInternal && definition.Status != ConfigStatus.Only39).Select(definition => definition.Name)];
         names.UnionWith(_layers.File.Keys.Except(Unknown.PossibleSecrets));
-        names.UnionWith(_layers.ClusterWide.Keys);
+        names.UnionWith(_layers.ClusterWide.Keys.Where(IsListed));
         names.UnionWith(_layers.PerBroker.Keys);
         return names.Select(name => Describe(name, _ => true));
     }
 
     /// <summary>Returns the dynamic defaults of the whole cluster, in the form that DescribeConfigs reports for the broker with an empty name.</summary>
     internal IEnumerable<ConfigEntry> DescribeClusterDefaults() =>
-        _layers.ClusterWide.Select(pair => Describe(pair.Key, synonym => synonym.Source == ConfigSource.DynamicDefaultBroker) is var entry && entry.IsSensitive
+        _layers.ClusterWide.Where(static pair => IsListed(pair.Key)).Select(pair => Describe(pair.Key, synonym => synonym.Source == ConfigSource.DynamicDefaultBroker) is var entry && entry.IsSensitive
             ? entry
             : entry with { Value = SecretText.Redact(pair.Value) });
 
@@ -443,9 +439,10 @@ public sealed class BrokerConfiguration
         && (definition.Status != ConfigStatus.ActedOn || (definition.Name != name && !ListenerSettings.Covers(definition.Name)))
         && (definition.DefaultText is null || definition.DefaultText != text.Trim());
 
-    /// <summary>Whether a cluster-wide setting is a mark of a growing topic or a claim. No table declares those, but they hold no secret.</summary>
-    internal static bool IsMark(string name) =>
-        name.StartsWith(GrowthMarkPrefix, StringComparison.Ordinal) || name.StartsWith(ClaimMarkPrefix, StringComparison.Ordinal);
+    /// <inheritdoc cref="OwnKey.IsMark"/>
+    internal static bool IsMark(string name) => OwnKey.Find(ConfigResourceType.Broker, name) is { IsMark: true };
+
+    private static bool IsListed(string name) => OwnKey.Find(ConfigResourceType.Broker, name) is not { Listing: KeyListing.Hidden };
 
     private ConfigEntry Describe(string name, Func<ConfigSynonym, bool> shown)
     {

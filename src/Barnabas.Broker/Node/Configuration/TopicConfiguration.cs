@@ -1,5 +1,7 @@
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata;
+using Barnabas.Metadata.Control.Configs;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Copying;
 using Barnabas.Storage.Configuration;
 using static Barnabas.Broker.Configuration.Definitions.LogsConfigs;
@@ -177,7 +179,7 @@ internal sealed class TopicConfiguration
             text,
             synonyms.Count == 0 ? ConfigSource.Default : synonyms[0].Source,
             definition.IsSensitive,
-            IsReadOnly: false,
+            IsReadOnly: OwnKey.Find(ConfigResourceType.Topic, definition.Name) is { Listing: KeyListing.ReadOnly },
             definition.Type,
             IsLifted(definition) ? $"{LiftedLimit.Note} {definition.Documentation}" : definition.Documentation,
             synonyms);

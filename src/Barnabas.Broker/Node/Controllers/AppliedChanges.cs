@@ -30,7 +30,7 @@ internal static class AppliedChanges
         var answers = response.Responses.ToLookup(static answer => (answer.ResourceType, answer.ResourceName));
         return request.Resources.TrueForAll(resource =>
             answers[(resource.ResourceType, resource.ResourceName)].FirstOrDefault()?.ErrorCode != ErrorCode.None
-                || AreAll(ValuesOf(image, resource.ResourceType, resource.ResourceName), resource.Configs));
+                || AreAll(ValuesOf(image, resource.ResourceType, resource.ResourceName), resource));
     }
 
     public static bool Shows(this MetadataImage image, IncrementalAlterConfigsRequest request, IncrementalAlterConfigsResponse response)
@@ -94,8 +94,10 @@ internal static class AppliedChanges
     private static ImmutableSortedDictionary<string, string> ValuesOf(MetadataImage image, sbyte type, string name) =>
         image.Configurations.Of(new((ConfigResourceType)type, name));
 
-    private static bool AreAll(ImmutableSortedDictionary<string, string> values, List<AlterConfigsRequest.AlterableConfig> configs) =>
-        values.Count == configs.Count && configs.TrueForAll(config => values.GetValueOrDefault(config.Name) == config.Value);
+    private static bool AreAll(ImmutableSortedDictionary<string, string> values, AlterConfigsRequest.AlterConfigsResource resource) =>
+        resource.Configs.TrueForAll(config => values.GetValueOrDefault(config.Name) == config.Value)
+        && values.Keys.Except(resource.Configs.Select(static config => config.Name))
+            .All(key => OwnKey.Survives((ConfigResourceType)resource.ResourceType, key));
 
     private static bool IsAltered(ImmutableSortedDictionary<string, string> values, IncrementalAlterConfigsRequest.AlterableConfig config)
     {

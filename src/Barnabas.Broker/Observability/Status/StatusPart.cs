@@ -26,6 +26,7 @@ internal sealed class StatusPart : BackgroundPart
     private readonly PartitionTable _partitions;
     private readonly Onsets _onsets;
     private readonly DrainCheck _drains;
+    private readonly GrowthCheck _growth;
     private readonly ControllerReports? _controllers;
 
     public StatusPart(NodeContext node, NodeLinks links, INodeMetadata metadata, PartitionTable partitions)
@@ -36,7 +37,9 @@ internal sealed class StatusPart : BackgroundPart
         _partitions = partitions;
         _onsets = new Onsets(node.Time);
         _drains = new DrainCheck(node.Time);
+        _growth = new GrowthCheck(node.Time);
         node.Checks.AddInstant("drains", inspection => _drains.Run(inspection, metadata.Image, node.Current.Value));
+        node.Checks.AddInstant("the growth of topics", inspection => _growth.Run(inspection, metadata, node.Current.Value));
         node.Checks.AddInstant("restores", inspection => RestoreCheck.Run(inspection, metadata.Image));
         node.Checks.AddInstant("the rules for topics", inspection => RuleCheck.Run(inspection, metadata, node.Current.Value));
         node.Checks.AddInstant("the flushing of topics", inspection => UnflushedTopics.Report(inspection, partitions));
@@ -53,7 +56,8 @@ internal sealed class StatusPart : BackgroundPart
         }
     }
 
-    public override IEnumerable<IMetadataPublisher> Subscribers => [_node.OnLiveChange(_onsets.OnChange), _node.OnLiveChange(_drains.OnChange)];
+    public override IEnumerable<IMetadataPublisher> Subscribers =>
+        [_node.OnLiveChange(_onsets.OnChange), _node.OnLiveChange(_drains.OnChange), _node.OnLiveChange(_growth.OnChange)];
 
     public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) =>
         [new StatusHandler(AnswerAsync, () => _metadata.Image, site.IsOfController)];

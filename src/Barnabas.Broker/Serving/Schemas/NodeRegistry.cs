@@ -80,6 +80,9 @@ internal sealed class NodeRegistry
         }
     }
 
+    /// <inheritdoc cref="RegistryWriter.AdoptAsync"/>
+    public Task<bool> AdoptAsync(Guid topicId) => _writer.AdoptAsync(topicId);
+
     /// <summary>Waits until no write touches the log any more. Call it after the stop has begun.</summary>
     public Task DrainAsync() => _writer.DrainAsync();
 

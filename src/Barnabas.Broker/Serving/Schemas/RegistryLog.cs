@@ -1,3 +1,4 @@
+using Barnabas.Protocol.Errors;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Schemas;
@@ -9,8 +10,14 @@ internal static partial class RegistryLog
     [LoggerMessage(Level = LogLevel.Information, Message = "The schema registry has loaded {Schemas} schemas in {Subjects} subjects from _schemas, up to offset {End}")]
     public static partial void Loaded(ILogger logger, int schemas, int subjects, long end);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The topic _schemas was deleted, so the schema registry has dropped its {Schemas} schemas. Their ids may be given out again")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The topic _schemas was deleted, so the schema registry has dropped its {Schemas} schemas")]
     public static partial void Deleted(ILogger logger, int schemas);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The controller refuses to record the ids of _schemas ({Error}), so that topic can be deleted, and its ids be given out again. "
+            + "The brokers need ALTER_CONFIGS on the cluster")]
+    public static partial void Unrecorded(ILogger logger, ErrorCode error);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

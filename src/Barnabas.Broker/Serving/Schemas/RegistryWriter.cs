@@ -2,6 +2,7 @@ using Barnabas.Broker.Auditing;
 using Barnabas.Broker.Changes;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Requests;
+using Barnabas.Metadata.Control;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Rules;
 using Barnabas.Network.Brokers;
@@ -45,6 +46,27 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
         }
     }
 
+    /// <summary>Records the ids of a topic that has had no write since the <see cref="SchemaLedger"/> exists. Returns whether that is settled.</summary>
+    public async Task<bool> AdoptAsync(Guid topicId)
+    {
+        await _turn.TakeAsync(context.Stopping).ConfigureAwait(false);
+        try
+        {
+            var (snapshot, error) = await follower.CatchUpAsync().WaitAsync(context.Stopping).ConfigureAwait(false);
+            var others = await context.Others.CountAsync().WaitAsync(context.Stopping).ConfigureAwait(false);
+            if (error is not null || snapshot.TopicId != topicId || others.Error != ErrorCode.None)
+            {
+                return false;
+            }
+
+            return others.Number > 0 || await RecordAsync(topicId, snapshot.State, context.Stopping).ConfigureAwait(false) is null;
+        }
+        finally
+        {
+            _turn.Pass();
+        }
+    }
+
     /// <summary>Waits for the write in progress. Call it after the stop has begun, so that no other follows.</summary>
     public async Task DrainAsync()
     {
@@ -78,7 +100,8 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
         }
 
         using var memory = decider.OpenMemory(call.Principal, call.Client);
-        var decision = await decider.DecideAsync(snapshot.State, request, access, memory, cancellation).ConfigureAwait(false);
+        RegistryState before = snapshot.State.WithIdsAbove(SchemaLedger.Of(context.Topic.Image, query.TopicId).Floor);
+        var decision = await decider.DecideAsync(before, request, access, memory, cancellation).ConfigureAwait(false);
         if (decision.Records.Count == 0)
         {
             return Respond(decision.Response);
@@ -90,9 +113,34 @@ internal sealed class RegistryWriter(RegistryContext context, RegistryFollower f
             return Respond(RegistryErrors.Forbidden(refusal.Text));
         }
 
-        return await RefuseBesideOthersAsync().WaitAsync(cancellation).ConfigureAwait(false)
-            ?? await CommitAsync(partition, query.LeaderEpoch, snapshot.End, call, decision, cancellation).ConfigureAwait(false);
+        if (await RefuseBesideOthersAsync().WaitAsync(cancellation).ConfigureAwait(false) is { } refused)
+        {
+            return refused;
+        }
+
+        // The metadata has an id before any client does, and guards the topic until its last schema is really gone.
+        RegistryState after = decision.After!;
+        bool removesLastSchema = before.SchemaCount > 0 && after.SchemaCount == 0;
+        if (await RecordAsync(query.TopicId, removesLastSchema ? before : after, cancellation).ConfigureAwait(false) is { } reason)
+        {
+            return new(ErrorCode.LeaderNotAvailable, reason);
+        }
+
+        var reply = await CommitAsync(partition, query.LeaderEpoch, snapshot.End, call, decision, cancellation).ConfigureAwait(false);
+        if (removesLastSchema && reply is { Error: ErrorCode.None } && reply.Number == decision.Response.Status)
+        {
+            // The change is made, so the caller's deadline no longer counts. If this fails, the guard stays until the next write.
+            await RecordAsync(query.TopicId, after, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return reply;
     }
+
+    /// <summary>Returns why the ids could not be recorded, or null. A copy refuses the write anyway.</summary>
+    private async Task<string?> RecordAsync(Guid topicId, RegistryState state, CancellationToken cancellation) =>
+        SchemaLedger.IsHeld(context.Topic.Image)
+            ? null
+            : await context.Topic.RecordAsync(topicId, state.HighestId, state.SchemaCount > 0).WaitAsync(cancellation).ConfigureAwait(false);
 
     /// <summary>A subject belongs to the topic before its last hyphen, which <c>key</c>, <c>value</c> or a record's name follows.</summary>
     private Change? RefusalOf(IEnumerable<RegistryRecord> deletions)

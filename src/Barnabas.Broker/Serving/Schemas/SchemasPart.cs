@@ -5,6 +5,7 @@ using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Partitions;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Peers;
+using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Errors;
@@ -42,6 +43,10 @@ internal sealed class SchemasPart(
     /// <exception cref="OperationCanceledException">The caller has cancelled the call. A change may still be made.</exception>
     public Task<RegistryResponse> ServeAsync(RegistryRequest request, KafkaPrincipal principal, IPAddress client, CancellationToken cancellation) =>
         IsEnabled ? Registry.ServeAsync(request, principal, client, cancellation) : Task.FromResult(RegistryRefusals.Absent(node.Configuration.IsBroker));
+
+    public override IEnumerable<IMetadataPublisher> Subscribers => IsEnabled
+        ? [metadata.Hosting.Before(new RegistryAdoption(node, metadata.Image, partitions, Tasks, topicId => Registry.AdoptAsync(topicId)))]
+        : [];
 
     public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) =>
         node.Configuration.IsBroker ? [new RegistryQueryHandler(AnswerAsync)] : [];

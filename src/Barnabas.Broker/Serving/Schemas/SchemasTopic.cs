@@ -3,7 +3,10 @@ using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Topics;
+using Barnabas.Metadata.Control;
+using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Storage.Configuration;
@@ -16,6 +19,7 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
     public const string Name = InternalTopicSettings.Schemas;
 
     private readonly InternalTopicCreation _creation = new(node, metadata);
+    private readonly OnceAMinute _refusals = new(node.Time);
     private volatile Settings? _settings;
 
     /// <summary>Null if this broker knows no such topic.</summary>
@@ -25,6 +29,8 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
     public long DeleteRetentionMs => Log.DeleteRetentionMs;
 
     public MetadataImage Image => metadata.Image();
+
+    private static int TimeoutMs => (int)RegistryTimeouts.Of(RegistryQueryKind.Read).TotalMilliseconds;
 
     private LogConfig Log
     {
@@ -54,6 +60,41 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
         return result.ErrorCode is ErrorCode.None or ErrorCode.TopicAlreadyExists ? null
             : $"the topic {Name} cannot be created: {result.ErrorMessage?.TrimEnd('.') ?? result.ErrorCode.ToString()}"
                 + (result.ErrorCode == ErrorCode.InvalidReplicationFactor ? ". Start more brokers, or lower offsets.topic.replication.factor" : "");
+    }
+
+    /// <summary>Brings the <see cref="SchemaLedger"/> up to date. Returns why that has to be tried again, or null.</summary>
+    public async Task<string?> RecordAsync(Guid topicId, int highestId, bool hasSchemas)
+    {
+        if (SchemaLedger.ChangesFor(metadata.Image(), topicId, highestId, hasSchemas) is not [_, ..] changes)
+        {
+            return null;
+        }
+
+        var settings = changes.Select(static change => new IncrementalAlterConfigsRequest.AlterableConfig
+        {
+            Name = change.Key,
+            ConfigOperation = (sbyte)(change.Value is null ? ConfigOperation.Delete : ConfigOperation.Set),
+            Value = change.Value,
+        });
+        var request = new IncrementalAlterConfigsRequest
+        {
+            Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = "", Configs = [.. settings] }],
+        };
+        var answer = await ControllerAnswer<IncrementalAlterConfigsResponse>.AskAsync(
+            () => metadata.Source.ActiveController.IncrementalAlterConfigsAsync(request), TimeoutMs, node.Time).ConfigureAwait(false);
+        ErrorCode error = answer.Response?.Responses[0].ErrorCode ?? answer.Error;
+        if (ErrorTable.Get(error).IsRetriable)
+        {
+            return $"no controller records the ids of {Name}: {error}";
+        }
+
+        // A refusal, for lack of rights, must not keep the registry from working.
+        if (error != ErrorCode.None && _refusals.TryPass())
+        {
+            RegistryLog.Unrecorded(node.Logging.CreateLogger(RegistryLog.Name), error);
+        }
+
+        return null;
     }
 
     /// <summary>
@@ -87,13 +128,12 @@ internal sealed class SchemasTopic(NodeContext node, MetadataPart metadata, Regi
 
     private async Task<CreateTopicsResponse.CreatableTopicResult> AskControllerAsync(bool validateOnly)
     {
-        int timeoutMs = (int)RegistryTimeouts.Of(RegistryQueryKind.Read).TotalMilliseconds;
         var topic = (validateOnly ? null : await _creation.PrepareAsync(Name).ConfigureAwait(false))
             ?? InternalTopicSettings.OfSchemas(node.Current.Value);
-        CreateTopicsRequest request = new() { TimeoutMs = timeoutMs, ValidateOnly = validateOnly, Topics = [topic] };
+        CreateTopicsRequest request = new() { TimeoutMs = TimeoutMs, ValidateOnly = validateOnly, Topics = [topic] };
         IActiveController controller = metadata.Source.ActiveController;
         var answer = await ControllerAnswer<CreateTopicsResponse>.AskAsync(
-            () => node.Changes.CreateTopicsAsync(controller, client: null, request), timeoutMs, node.Time).ConfigureAwait(false);
+            () => node.Changes.CreateTopicsAsync(controller, client: null, request), TimeoutMs, node.Time).ConfigureAwait(false);
         return answer.Response?.Topics is [var result] ? result : new() { ErrorCode = ErrorCode.NotController, ErrorMessage = "no controller responds" };
     }
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Records;
 using Barnabas.Metadata.Rules;
-using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.MetadataRecords;
@@ -50,7 +49,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
         return Conclude(image, request.ValidateOnly ? [] : records, response);
     }
 
-    /// <summary>The older AlterConfigs, in which the given values replace everything that was set for the resource.</summary>
+    /// <summary>The older AlterConfigs, in which the given values replace all others, except for some of the <see cref="OwnKey"/>s.</summary>
     public ControllerResult<AlterConfigsResponse> Alter(MetadataImage image, AlterConfigsRequest request)
     {
         var records = new List<VersionedRecord>();
@@ -141,6 +140,11 @@ internal sealed class ConfigControl(IConfigValidator validator)
         {
             records.Add(Record(ConfigResource.ClusterDefault, MinInSyncReplicas, staticMinInSyncReplicas.ToString()));
         }
+        else if (StoredMinimum.IsDoubtful(image))
+        {
+            // Without eligible leader replicas, only a user stores a value.
+            records.Add(Settling());
+        }
 
         foreach ((ConfigResource resource, var values) in image.Configurations.Resources.OrderBy(static resource => resource.Key.Name, StringComparer.Ordinal))
         {
@@ -164,9 +168,20 @@ internal sealed class ConfigControl(IConfigValidator validator)
         return ControllerResults.Of(records, records.Count > 0);
     }
 
+    /// <summary>Removes the <see cref="StoredMinimum"/> for good.</summary>
+    public static ControllerResult<bool> RemoveStoredMinimum(MetadataImage image) =>
+        Conclude(image, [Record(ConfigResource.ClusterDefault, MinInSyncReplicas, null), Settling()], true);
+
+    private static VersionedRecord Settling() => Record(ConfigResource.ClusterDefault, StoredMinimum.SettledKey, "true");
+
     /// <summary>Builds the result. The records that clear ELRs go first, so that it is safe to split the records into several batches.</summary>
     private static ControllerResult<T> Conclude<T>(MetadataImage image, List<VersionedRecord> records, T response)
     {
+        if (records.Exists(record => StoredMinimum.IsChosenBy((ConfigRecord)record.Message, image)))
+        {
+            records.Insert(0, Settling());
+        }
+
         HashSet<ConfigResource> changed =
         [
             .. records.Select(static record => (ConfigRecord)record.Message).Where(static record => record.Name == MinInSyncReplicas)
@@ -242,10 +257,6 @@ internal sealed class ConfigControl(IConfigValidator validator)
         return ApiError.None;
     }
 
-    /// <summary>A tool that does not know these keys must neither open a copy to local writers nor lift the rules.</summary>
-    private static bool IsGuard(ConfigResource resource, string key) =>
-        resource.Type == ConfigResourceType.Topic ? key == MirrorSetting.Key : resource == ConfigResource.ClusterDefault && TopicRule.IsKey(key);
-
     private static string EditList(string? current, ConfigChange change)
     {
         List<string> parts = [.. (current ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)];
@@ -268,7 +279,8 @@ internal sealed class ConfigControl(IConfigValidator validator)
     {
         ImmutableSortedDictionary<string, string> before = image.Configurations.Of(resource);
         ImmutableSortedDictionary<string, string> after = ConfigurationsImage.NoValues.AddRange(configs.Select(c => KeyValuePair.Create(c.Name, c.Value!)));
-        after = before.Where(setting => IsGuard(resource, setting.Key)).ToImmutableSortedDictionary(StringComparer.Ordinal).SetItems(after);
+        string[] kept = [.. before.Keys.Where(key => !after.ContainsKey(key) && OwnKey.Survives(resource.Type, key))];
+        after = after.AddRange(kept.Select(key => KeyValuePair.Create(key, before[key])));
 
         // Only an explicit deletion may lower the cluster's minimum, not a tool that leaves the key out.
         if (image.Features.IsElrEnabled && resource == ConfigResource.ClusterDefault
@@ -278,7 +290,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
         }
 
         List<VersionedRecord> changed = [];
-        foreach ((string name, string value) in after)
+        foreach ((string name, string value) in after.RemoveRange(kept))
         {
             if (before.GetValueOrDefault(name) != value || resource.Type == ConfigResourceType.Broker)
             {

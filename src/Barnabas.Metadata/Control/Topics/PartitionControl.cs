@@ -100,6 +100,11 @@ internal sealed class PartitionControl(ReplicaAssignment assignment, ClockEpochs
                 image.Features.MetadataVersion.PartitionRecordVersion));
         }
 
+        if (topic.HasDefaultFactor && request.Assignments is not null)
+        {
+            records.Add(DefaultFactor.Note(topic.Id, isMarked: false));
+        }
+
         return ApiError.None;
     }
 

@@ -4,6 +4,7 @@ using Barnabas.Metadata.Records;
 using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Metadata.Control.Topics;
 
@@ -38,6 +39,7 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
                 }),
             }),
         };
+        records.AddRange(NotesOf(image, request, response));
         return ControllerResults.Of(records, response);
     }
 
@@ -74,6 +76,20 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
         return response;
     }
 
+    private static bool IsOfBalancer(AlterPartitionReassignmentsRequest.ReassignablePartition asked) =>
+        ExtensionField.Has(ExtensionTags.BalancerMove, asked.UnknownTaggedFields);
+
+    /// <summary>Whoever names a partition's replicas has chosen them, even if they are the present ones.</summary>
+    private static IEnumerable<VersionedRecord> NotesOf(
+        MetadataImage image, AlterPartitionReassignmentsRequest request, AlterPartitionReassignmentsResponse response) =>
+        from pair in request.Topics.Zip(response.Responses)
+        let topic = image.Topics.Find(pair.First.Name)
+        where topic is { HasDefaultFactor: true }
+        from partition in pair.First.Partitions.Zip(pair.Second.Partitions)
+        where partition is { First.Replicas: not null, Second.ErrorCode: ErrorCode.None }
+        group partition.First by topic.Id into accepted
+        select DefaultFactor.Note(accepted.Key, isMarked: accepted.All(IsOfBalancer));
+
     private ApiError Alter(
         MetadataImage image,
         string name,
@@ -94,6 +110,12 @@ internal sealed class ReassignmentControl(PartitionRules rules, ReplicaAssignmen
         if (records.Count == MaxPartitionsPerRequest)
         {
             return new ApiError(ErrorCode.PolicyViolation, $"A request can move {MaxPartitionsPerRequest} partitions at most.");
+        }
+
+        // The balancer may have planned before the choice.
+        if (IsOfBalancer(asked) && !topic.HasDefaultFactor && asked.Replicas?.Count > Reassignment.Of(partition).Target.Length)
+        {
+            return new ApiError(ErrorCode.InvalidReplicationFactor, $"The replicas of {name} have been chosen, so it no longer grows.");
         }
 
         IEnumerable<int> added = asked.Replicas?.Except(partition.Replicas) ?? [];

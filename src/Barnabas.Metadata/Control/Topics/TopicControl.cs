@@ -140,7 +140,9 @@ internal sealed class TopicControl(ControllerOptions options, ConfigControl conf
 
         names?.Add(topic.Name);
         Guid id = NewTopicId(image);
-        records.Add(new VersionedRecord(new TopicRecord { Name = topic.Name, TopicId = id }, 0));
+        bool hasDefaultFactor = topic is { ReplicationFactor: -1, Assignments: [] } && options.DefaultReplicationFactor is null
+            && partitions[0].Replicas.Length < DefaultReplicas.MaxFactor;
+        records.Add(new VersionedRecord(TopicImage.RecordOf(topic.Name, id, origin: null, hasDefaultFactor), 0));
         records.AddRange(configRecords);
         for (int partition = 0; partition < partitions.Count; partition++)
         {

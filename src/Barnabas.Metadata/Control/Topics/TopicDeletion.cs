@@ -70,6 +70,7 @@ internal sealed class TopicDeletion(ControllerOptions options)
             TopicImage topic = image.Topics.ById[result.TopicId];
             ApiError guard = TieringGuards.CheckDeletion(image, topic.Name);
             guard = guard.IsFailure || isReplacement ? guard : TopicRules.Of(image).CheckDeletion(TopicShape.Of(image, topic));
+            guard = guard.IsFailure || isReplacement ? guard : SchemaLedger.CheckDeletion(image, topic);
             if ((guard.IsFailure ? guard : admit?.Invoke(topic.Partitions.Length)) is { IsFailure: true } refusal)
             {
                 (result.ErrorCode, result.ErrorMessage) = refusal;

@@ -54,7 +54,10 @@ internal sealed class TopicSuccession(TopicControl topics, TopicDeletion deletio
         int epoch = removed.Select(static partition => partition.LeaderEpoch + 1).Append(requested).Max();
         var settings = created.Records.Select(static record => record.Message).OfType<ConfigRecord>()
             .ToDictionary(static record => record.Name, static record => record.Value!);
-        return ControllerResults.Of([.. removal, .. created.Records.Select(Inherit)], created.Reply);
+
+        // The request names the replicas only in order to keep them.
+        VersionedRecord[] mark = replaced is { HasDefaultFactor: true } ? [DefaultFactor.Note(created.Reply.Topics[0].TopicId, isMarked: true)] : [];
+        return ControllerResults.Of([.. removal, .. created.Records.Select(Inherit), .. mark], created.Reply);
 
         VersionedRecord Inherit(VersionedRecord record)
         {

@@ -14,16 +14,25 @@ internal static class TopicZnodes
     /// <summary>Apache Kafka ignores this key of a state, and drops it with its next write.</summary>
     private const string UncleanKey = "barnabas_unclean_election";
 
+    /// <summary>The same holds for this key of an assignment.</summary>
+    private const string DefaultFactorKey = "barnabas_default_factor";
+
     public static byte[] WriteAssignment(TopicImage topic)
     {
-        return ZnodeJson.ToBytes(new()
+        var json = new JsonObject
         {
             ["partitions"] = ByPartition(static partition => partition.Replicas),
             ["topic_id"] = KafkaUuid.ToText(topic.Id),
             ["adding_replicas"] = ByPartition(static partition => partition.AddingReplicas),
             ["removing_replicas"] = ByPartition(static partition => partition.RemovingReplicas),
             ["version"] = 3,
-        });
+        };
+        if (topic.HasDefaultFactor)
+        {
+            json[DefaultFactorKey] = true;
+        }
+
+        return ZnodeJson.ToBytes(json);
 
         JsonObject ByPartition(Func<PartitionRegistration, ImmutableArray<int>> brokers) => ZnodeJson.MapOf(
             topic.Partitions.Select(brokers).Index().Where(static entry => !entry.Item.IsEmpty),
@@ -42,7 +51,10 @@ internal static class TopicZnodes
         }
 
         Guid id = json["topic_id"] is { } text ? KafkaUuid.Parse(text.ToString()) : Guid.Empty;
-        return new(name, id, [.. Enumerable.Range(0, partitions.Count).Select(index => ReadReplicas(json, $"{index}"))]);
+        return new(name, id, [.. Enumerable.Range(0, partitions.Count).Select(index => ReadReplicas(json, $"{index}"))])
+        {
+            HasDefaultFactor = json.ContainsKey(DefaultFactorKey),
+        };
     }
 
     public static byte[] WriteState(PartitionRegistration partition, int controllerEpoch)

@@ -28,5 +28,5 @@ internal static class BalancerConfigs
 
     public static readonly ConfigKey<string> BalancerExcludeTopics =
         Theme.String(Balancer.ExcludeSetting, Low, ClusterWide).Default("").Must(new TopicPatternConstraint()).Internal().ActedOn()
-            .Doc("Regular expressions, separated by commas, for topics that are neither balanced nor healed.");
+            .Doc("Regular expressions, separated by commas, for topics that are not balanced or healed, and do not grow with the cluster.");
 }

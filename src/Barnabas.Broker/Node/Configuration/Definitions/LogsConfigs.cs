@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration.Constraints;
+using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Rules;
 using static Barnabas.Broker.Configuration.ConfigImportance;
 using static Barnabas.Broker.Configuration.ConfigUpdateMode;
@@ -73,7 +74,7 @@ internal static class LogsConfigs
             .Doc("Count a record's age from its append if its timestamp is earlier. With false, only timestamps count.");
 
     public static readonly ConfigKey<bool> LogCleanupPaused =
-        Theme.Boolean("barnabas.log.cleanup.paused", Low, ClusterWide).Default(false).Internal().ActedOn()
+        Theme.Boolean(OwnKey.CleanupPaused, Low, ClusterWide).Default(false).Internal().ActedOn()
             .Doc("Neither retention nor compaction removes records of any topic. A recovery of the quorum sets this.");
 
     public static readonly ConfigKey<long> LogSegmentDeleteDelayMs =
