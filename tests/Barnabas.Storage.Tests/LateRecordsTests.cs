@@ -175,14 +175,14 @@ public sealed class LateRecordsTests
         using var fixture = new LogFixture(Week with { CleanupPolicy = CleanupPolicy.Compact | CleanupPolicy.Delete });
         fixture.Add(1, LongAgo);
         Assert.Equal(ErrorCode.None, fixture.Log.Roll());
-        fixture.Clock.Advance(TimeSpan.FromDays(2));
+        fixture.Clock.Advance(TimeSpan.FromMinutes(10));
         fixture.Add(1, LongAgo);
 
         Assert.True(fixture.Log.RollAndCompact(fixture.Now));
 
         Assert.Equal(0, StartAt(fixture.Log, fixture.Now));
         Assert.Single(fixture.Log.Arrivals);
-        Assert.Equal([0, 2], StartsAround(fixture.Log, Batch.Time + (9 * Day)));
+        Assert.Equal([0, 2], StartsAround(fixture.Log, fixture.Now + (7 * Day)));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Storage.Compaction;
 using Barnabas.Storage.Configuration;
 using Barnabas.Storage.Context;
+using Barnabas.Storage.Directories;
 using Barnabas.Storage.Management;
 using Barnabas.Storage.Records;
 using Barnabas.Storage.Tests.Support;
@@ -69,6 +70,43 @@ public sealed class LogMaintenanceTests : IDisposable
         Tick(manager, 30_000);
 
         Assert.Equal(3, log.LogStartOffset);
+    }
+
+    [Fact]
+    public void Leader_skips_expired_records_as_soon_as_it_knows_the_settings()
+    {
+        using LogManager manager = Open();
+        manager.KnowsSettings = static () => false;
+        PartitionLog log = Fill(manager, 0, new LogConfig { RetentionMs = Hour });
+        Assert.Equal(ErrorCode.None, log.BeginLeaderEpoch(0));
+        _clock.Wall += 2 * Hour;
+        log.Add(Batch.Of(1, _clock.Wall));
+
+        Tick(manager, 30_000);
+        Assert.Equal(0, log.LogStartOffset);
+
+        manager.KnowsSettings = static () => true;
+        Tick(manager, 1000);
+        Assert.Equal(3, log.LogStartOffset);
+    }
+
+    [Fact]
+    public void Logs_that_are_due_together_roll_in_turns()
+    {
+        const int Logs = PacedRolls.MaxAtOnce + PacedRolls.MaxPerSecond + 1;
+        using LogManager manager = Open();
+        PartitionLog[] logs = [.. Enumerable.Range(0, Logs).Select(i => Fill(manager, i, new LogConfig { RollsForRetention = true }))];
+        _clock.Wall += 48 * Hour;
+
+        Array.ForEach([.. logs, .. logs], log => log.Add(Batch.Of(1, _clock.Wall)));
+
+        Assert.Equal(PacedRolls.MaxAtOnce, Rolled());
+        Tick(manager, 1000);
+        Assert.Equal(Logs - 1, Rolled());
+        Tick(manager, 1000);
+        Assert.Equal(Logs, Rolled());
+
+        int Rolled() => logs.Sum(static log => log.SegmentCount - 1);
     }
 
     [Theory]

@@ -1,9 +1,13 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary>Refuses the variables of other vendors' images that protect something or identify the node, and cannot be applied here. Stateless.</summary>
+/// <summary>
+/// Refuses the variables of other vendors' images that protect something or identify the node, and cannot be applied here, and those
+/// with a misspelt prefix. Stateless.
+/// </summary>
 internal static class RefusedVariables
 {
     private static readonly string[] Commands =
@@ -43,7 +47,27 @@ internal static class RefusedVariables
             not "false" when OfConfluentServer.Any(start => variable.StartsWith(start, StringComparison.Ordinal))
                 && !variable.EndsWith("_REPLICAS", StringComparison.Ordinal) =>
                 $"{variable} turns on a protection of Confluent Server that Barnabas does not have. Remove it; docs/security/README.md says what there is instead.",
+            _ when Corrected(variable) is { } meant && !properties.ContainsKey(ContainerEnvironment.KeyOf(meant)) =>
+                $"{variable} has no effect in this spelling: write {meant}, or remove the variable.",
             _ => null,
         };
+    }
+
+    /// <summary>
+    /// Returns the variable of a declared key if only a typo in the first word sets this one apart. Names such as <c>KAFKA2_NODE_ID</c>
+    /// and <c>XKAFKA_NODE_ID</c> are deliberate.
+    /// </summary>
+    private static string? Corrected(string variable)
+    {
+        const string Word = "KAFKA";
+        if (variable.Split('_', 2) is not [var first, var rest]
+            || first.Contains(Word, StringComparison.Ordinal)
+            || !UnknownKeys.IsNear(first, Word, typos: 2))
+        {
+            return null;
+        }
+
+        string meant = $"{Word}_{rest.ToUpperInvariant()}";
+        return ConfigTable.Broker.TryFindWithListenerPrefix(ContainerEnvironment.KeyOf(meant), out _) ? meant : null;
     }
 }

@@ -115,7 +115,8 @@ internal sealed class ReplayJournalTool : Tool
         {
             run.Context.Error.WriteLine(
                 $"{file} has records that could not be written into their segments, so partitions may lack "
-                + "acknowledged records. See journal-not-applied in docs/reference/problems.md.");
+                + "acknowledged records. Read it with `barnabas storage read-journal`: see journal-not-applied in "
+                + "docs/reference/problems.md.");
         }
 
         return kept.Count == 0 ? 0 : ToolRunner.Failure;

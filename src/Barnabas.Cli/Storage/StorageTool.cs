@@ -20,7 +20,7 @@ internal sealed class StorageTool : Tool
     internal override IEnumerable<Tool> Subtools =>
     [
         new InfoTool(), new FormatTool(), new MoveVotersTool(), new RecoverQuorumTool(), new ReplayJournalTool(),
-        new VersionMappingTool(), new FeatureDependenciesTool(), new RandomUuidTool(),
+        new ReadJournalTool(), new VersionMappingTool(), new FeatureDependenciesTool(), new RandomUuidTool(),
     ];
 
     internal override Task<int> RunAsync(Invocation run) => throw new UsageException($"Specify a command: {string.Join(", ", Subtools.Select(static tool => tool.Name))}.");

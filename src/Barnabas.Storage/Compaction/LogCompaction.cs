@@ -164,7 +164,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
         SegmentSet segments = SegmentsOf(dirty);
 
         // Check the space first, because reading the log is slow and would be wasted.
-        CheckSpace(SizeOf(SegmentGroups.Of(segments, dirty.End, state.Config).FirstOrDefault() ?? []));
+        CheckSpace(SizeOf(SegmentGroups.Of(segments, dirty.End, state.Config, state.Arrivals.ForRetention).FirstOrDefault() ?? []));
         using var keys = new KeyOffsets(options.KeyTableBytes, options.LoadFactor, dirty.End - dirty.Start, state.Context.Jitter(long.MaxValue)) { End = dirty.Start };
         new CompactionRun(state, segments, dirty, options, stopped).ReadKeys(keys);
         Dictionary<long, ProducerLastBatch> producers = LastOfProducers();
@@ -181,7 +181,7 @@ internal sealed class LogCompaction(LogState state, LogFlusher flusher, RemoteHi
         long after = 0;
         using (BatchFilter filter = run.FilterBy(keys, producers))
         {
-            foreach (LogSegment[] group in SegmentGroups.Of(segments, keys.End, state.Config))
+            foreach (LogSegment[] group in SegmentGroups.Of(segments, keys.End, state.Config, state.Arrivals.ForRetention))
             {
                 long size = SizeOf(group);
                 CheckSpace(size);

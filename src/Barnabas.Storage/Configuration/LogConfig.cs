@@ -29,6 +29,12 @@ internal sealed record LogConfig
     /// <summary><c>retention.ms</c>; -1 for no limit.</summary>
     public long RetentionMs { get; init; } = 7 * 24 * 3600_000L;
 
+    /// <summary><c>log.retention.check.interval.ms</c></summary>
+    internal long RetentionCheckMs { get; init; } = 300_000;
+
+    /// <summary>Whether segments close early for a short retention. Not if somebody has chosen <see cref="SegmentMs"/>.</summary>
+    internal bool RollsForRetention { get; init; }
+
     /// <summary><c>barnabas.log.keep.late.records</c>: a record's age counts from its append, if its timestamp is earlier.</summary>
     internal bool KeepsLateRecords { get; init; }
 
@@ -118,6 +124,21 @@ internal sealed record LogConfig
 
     /// <summary>Whether records expire by <see cref="RetentionMs"/> and <see cref="RetentionBytes"/>.</summary>
     internal bool Expires => (CleanupPolicy & CleanupPolicy.Delete) != 0 && !IsCleanupPaused;
+
+    /// <summary>Whether records leave soon after <see cref="RetentionMs"/>. A mirror or a restore keeps what its source has.</summary>
+    internal bool ExpiresByAge => Expires && RetentionMs >= 0 && !IsProvisional && MirrorId is null;
+
+    /// <summary>
+    /// How long a record may stay readable after its expiry, so that the log start moves in few steps. With the wait for the next
+    /// check, that is at most a tenth of the retention.
+    /// </summary>
+    internal long ExpiryGraceMs => Math.Clamp((RetentionMs / 10) - RetentionCheckMs, 0, RetentionMs / 20);
+
+    /// <summary>The time that a segment's records may span, and so the time for which their bytes may outlast their expiry.</summary>
+    internal long SegmentSpanMs => Math.Max(RetentionMs / 4, TimeSpan.MillisecondsPerHour);
+
+    /// <summary>The same for a segment whose records stay readable until the last has expired: a tiered one, or one with late records.</summary>
+    internal long WholeSegmentSpanMs => Math.Max(RetentionMs / 20, RetentionCheckMs / 5);
 
     /// <summary>Whether the log may start below its first segment.</summary>
     internal bool MayBeTiered => Tiering is not null || IsProvisional;

@@ -52,6 +52,11 @@ internal static class LogEvent
         public override string Text => $"deleted {Segments} segments ({Reason}); the log starts at {LogStartOffset}";
     }
 
+    public sealed record SkippedExpired(TopicPartition Partition, long LogStartOffset) : PartitionEvent(Partition, LogLevel.Debug)
+    {
+        public override string Text => $"deleted expired records (retention.ms); the log starts at {LogStartOffset}";
+    }
+
     public sealed record FutureTimestamp(TopicPartition Partition, long BaseOffset, long Timestamp) : PartitionEvent(Partition, LogLevel.Warning)
     {
         public override string Text => $"retention.ms deletes nothing from offset {BaseOffset} on, because that segment has the future "

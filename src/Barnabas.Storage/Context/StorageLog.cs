@@ -138,21 +138,24 @@ internal static partial class StorageLog
     [LoggerMessage(
         Level = LogLevel.Error,
         Message = "The journal file {Path} is damaged, so up to {Count} logs may lack acknowledged records. Those with other replicas "
-            + "get the records from there. Check the disk. The file is kept, and can be deleted")]
+            + "get the records from there. Check the disk. The file is kept: read it with `barnabas storage read-journal`")]
     public static partial void JournalDamaged(ILogger logger, string path, int count);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "Other software has opened {Directory} after a crash, without replaying the journal. If that crash was a power failure, "
-            + "acknowledged records may exist only in {Path}. Check the partitions, and then delete that file")]
+            + "acknowledged records may exist only in {Path}. Read that file with `barnabas storage read-journal`")]
     public static partial void JournalSkipped(ILogger logger, string directory, string path);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The journal file {Path} has records of {Count} segments that are in no log directory, so the file is kept. "
             + "Somebody may have removed or moved a partition's files after a crash. If that crash was a power failure, "
-            + "acknowledged records may exist only in this file. Check the partitions, and then delete the file")]
+            + "acknowledged records may exist only in this file. Read the file with `barnabas storage read-journal`")]
     public static partial void JournalUnapplied(ILogger logger, string path, int count);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The disk has no room for the list of the partitions in {Path}")]
+    public static partial void JournalPlacesUnsaved(ILogger logger, string path);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

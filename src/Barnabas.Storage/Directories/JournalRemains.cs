@@ -21,8 +21,11 @@ internal static class JournalRemains
     public static string[] Kept(IDisk disk, string directory) =>
     [
         .. from name in disk.Files(directory)
-           where Path.GetExtension(name) is ".skipped" or ".damaged"
-           where JournalFileName.Parse(Path.GetFileNameWithoutExtension(name)) is not null
+           where NameOfKept(name) is not null
            select Path.Combine(directory, name),
     ];
+
+    /// <summary>Returns the name that a kept file had in the journal, or null for any other file.</summary>
+    public static JournalFileName? NameOfKept(string name) =>
+        Path.GetExtension(name) is ".skipped" or ".damaged" ? JournalFileName.Parse(Path.GetFileNameWithoutExtension(name)) : null;
 }

@@ -79,6 +79,8 @@ internal sealed class LogDirectory
     /// <summary>Checks the records that a recovery has skipped, a step at a time.</summary>
     internal WorkQueue Checks { get; } = new();
 
+    internal PacedRolls Rolls { get; } = new();
+
     /// <summary>Makes the maintenance loop look at the strays before the next retention check.</summary>
     internal bool HasUntrimmedStray
     {

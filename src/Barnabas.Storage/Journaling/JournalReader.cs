@@ -5,7 +5,8 @@ namespace Barnabas.Storage.Journaling;
 /// <summary>Reads the entries of one journal file. For one thread.</summary>
 internal sealed class JournalReader(IDisk disk, string directory, JournalFileName name, int blockBytes)
 {
-    public string Path { get; } = System.IO.Path.Combine(directory, name.ToString());
+    /// <summary>A kept file has a further ending.</summary>
+    public string Path { get; init; } = System.IO.Path.Combine(directory, name.ToString());
 
     /// <summary>Whether a round is bad although it had been durable. Known once all entries have been read.</summary>
     public bool IsDamaged { get; private set; }

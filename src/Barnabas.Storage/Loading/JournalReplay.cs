@@ -129,9 +129,11 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
     /// <summary>Also writes bytes that seem to be there: after a failed sync, the page cache may have what the disk lacks.</summary>
     private Outcome Apply(JournalReader file)
     {
+        HashSet<Guid> all = [];
         HashSet<Guid> unapplied = [];
         foreach ((Guid id, int position, ReadOnlyMemory<byte> bytes) in file.Entries())
         {
+            all.Add(id);
             if (_changed.Contains(id) || PlaceOf(id) is not { } place)
             {
                 unapplied.Add(id);
@@ -144,7 +146,7 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
             }
         }
 
-        return new Outcome(file.Path, file.IsDamaged, unapplied);
+        return new Outcome(file.Path, file.IsDamaged, all, unapplied);
     }
 
     /// <summary>Returns the directory that knows an id, if any.</summary>
@@ -184,8 +186,31 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
             StorageLog.JournalUnapplied(context.Logger, kept, outcome.Unapplied.Count);
         }
 
+        RecordPlaces(outcome);
         _disk.MoveFile(outcome.Path, kept);
         return kept;
+    }
+
+    /// <summary>A full disk must not stop the start. A reader of the kept file then finds the partitions by their content.</summary>
+    private void RecordPlaces(Outcome outcome)
+    {
+        byte[] places = JournalPlaces.Format(
+            from id in outcome.All.Order()
+            where PlaceOf(id) is not null
+            select (id, Path.GetDirectoryName(PlaceOf(id)?.Find(id)?.Path)));
+        if (places.Length == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            directory.Room.WithReserve(() => directory.Syncer.Replace(JournalPlaces.PathOf(outcome.Path), places));
+        }
+        catch (IOException full) when (full.IsDiskFull())
+        {
+            StorageLog.JournalPlacesUnsaved(context.Logger, outcome.Path);
+        }
     }
 
     /// <summary>Any log with a note may have had records in the damaged round.</summary>
@@ -201,6 +226,7 @@ internal sealed class JournalReplay(LogDirectory directory, IReadOnlyList<LogDir
 
     /// <param name="Path">The journal file.</param>
     /// <param name="IsDamaged">Whether the file has lost a durable round.</param>
+    /// <param name="All">The ids of all its entries.</param>
     /// <param name="Unapplied">The ids of the entries that were neither applied nor obsolete.</param>
-    private sealed record Outcome(string Path, bool IsDamaged, HashSet<Guid> Unapplied);
+    private sealed record Outcome(string Path, bool IsDamaged, HashSet<Guid> All, HashSet<Guid> Unapplied);
 }

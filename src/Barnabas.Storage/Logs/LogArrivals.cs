@@ -76,6 +76,10 @@ internal sealed class LogArrivals(LogState state)
                 || arrival.TimeMs - NoteOf(active)?.From > state.Config.EffectiveSegmentMs - active.RollJitterMs);
     }
 
+    /// <summary>Returns about when the active segment got its first record. Without a note, that record was on time.</summary>
+    public long FirstOf(LogSegment active) =>
+        NoteOf(active)?.From ?? Math.Max(active.FirstBatchTimestamp(), Times.TimeBelow(active.BaseOffset + 1));
+
     /// <summary>Notes a time for the active segment, before the records are written.</summary>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public void Note(long timeMs)

@@ -9,6 +9,7 @@ namespace Barnabas.Storage.Logs;
 /// <summary>Removes records from the start of a log, for retention and DeleteRecords. Frees space without needing any.</summary>
 internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher flusher, LogTruncation truncation, RemoteHistory history)
 {
+    private readonly ExpiredPrefix _expired = new(state);
     private long _reportedFutureBase = -1;
 
     public DeletionNotes Notes => truncation.Notes;
@@ -183,6 +184,39 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
         writer.PostWork();
         return expired + uploaded;
     }
+
+    /// <summary>
+    /// Moves a leader's log start past the expired records of its first segment. Followers only adopt that start, because a
+    /// replica passes a start within a segment on to later leaders, and its own clock or settings may be wrong.
+    /// </summary>
+    public void SkipExpired(long now)
+    {
+        (LogRole? Role, LogConfig Config) before;
+        lock (state.AppendLock)
+        {
+            before = (state.Role, state.Config);
+        }
+
+        if (before.Role is not { IsLeader: true } || !state.IsWritable)
+        {
+            return;
+        }
+
+        try
+        {
+            if (_expired.FindEnd(before.Config, now) is { } end && Deleting(() => TrySkip(end, before)))
+            {
+                state.Context.Report(new LogEvent.SkippedExpired(state.TopicPartition, end));
+            }
+        }
+        catch (IOException failure)
+        {
+            state.Fail(failure);
+        }
+    }
+
+    private bool TrySkip(long end, (LogRole?, LogConfig) decidedBy) =>
+        state.IsWritable && (state.Role, state.Config) == decidedBy && end > state.LogStartOffset && DeleteBelow(end) == ErrorCode.None;
 
     /// <summary>
     /// Repeats a deletion for as long as it reaches its limit. Each step decides anew, and leaves the log as a whole retention

@@ -16,6 +16,8 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher, ResumePoints
     /// <summary>The segment of the last append, which has opened and loaded everything that the next append needs.</summary>
     private volatile LogSegment? _warm;
 
+    private readonly RetentionRolls _rolls = new(state);
+
     private volatile bool _hasWorkForFlusher;
 
     /// <summary>Has closed segments sealed, the topic id synced, and the resume point advanced. Called after the append lock has been released.</summary>
@@ -52,8 +54,10 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher, ResumePoints
     public bool WritesToMemory(int bytes, long lastOffset, long maxTimestamp)
     {
         LogSegment active = state.Segments.Active;
+        long now = state.Context.Now;
         return active == _warm && state.Phase is not (LogPhase.Changing or LogPhase.Full)
-            && !active.ShouldRoll(bytes, maxTimestamp, lastOffset, state.Context.Now, state.Config);
+            && !active.ShouldRoll(bytes, maxTimestamp, lastOffset, now, state.Config)
+            && !_rolls.IsDue(maxTimestamp, arrival: null, now);
     }
 
     /// <summary>Assigns offsets, stamps them into the batches with the leader epoch and the append time (-1 for none), and writes the batches.</summary>
@@ -242,7 +246,8 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher, ResumePoints
             long now = state.Context.Now;
             Arrival? arrival = origin == AppendOrigin.Replication ? state.Arrivals.DueFor(copied) : state.Arrivals.DueFor(maxTimestamp, now);
             if (active.ShouldRoll(bytes.Length, maxTimestamp, lastOffset, now, config)
-                || (arrival is not null && state.Arrivals.ShouldRoll(arrival.Value)))
+                || (arrival is not null && state.Arrivals.ShouldRoll(arrival.Value))
+                || (_rolls.IsDue(maxTimestamp, origin == AppendOrigin.Replication ? null : arrival, now) && _rolls.TakeTurn(this)))
             {
                 active = RollAt(baseOffset);
             }

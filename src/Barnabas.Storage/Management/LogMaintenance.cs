@@ -38,6 +38,9 @@ internal sealed class LogMaintenance(
 
     private bool _hasTimedWork = true;
 
+    /// <summary>Whether the last retention check has yet to skip expired records, which waits for current settings.</summary>
+    private bool _owesSkipping;
+
     /// <summary>Makes the next run visit the logs. Thread-safe.</summary>
     public void OnTimedWork() => Volatile.Write(ref _hasTimedWork, true);
 
@@ -57,7 +60,10 @@ internal sealed class LogMaintenance(
         bool retention = IsDue(ref _nextRetention, options.RetentionCheckIntervalMs, uptime);
         bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime)
             && uptime - _started >= Math.Min(context.ProducerIdExpirationMs(), MaxProducerGraceMs);
-        bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
+        _owesSkipping |= retention;
+        bool skipping = _owesSkipping && manager.KnowsSettings();
+        _owesSkipping &= !skipping;
+        bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || skipping || expiration;
         Try("Checking the free space", directory.Room.Check);
         Try("Preparing the journal", directory.Journal.Tend);
         Try("Comparing the kept logs of moves", () => manager.Moving.Kept.DeleteUnneededIn(directory.DirectoryPath));
@@ -66,7 +72,10 @@ internal sealed class LogMaintenance(
         {
             Try("The expiry of strays", () => StrayExpiry.Run(manager, directory, context, now));
             context.Try("The expiry of remembered ends", manager.Ends.Tidy);
+        }
 
+        if (retention || skipping)
+        {
             // Names hash differently in each process, and a simulation has to repeat the deletions in the same order.
             logs = logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal);
         }
@@ -87,6 +96,11 @@ internal sealed class LogMaintenance(
             if (retention)
             {
                 Try("Retention", log, now, static (log, now) => log.DeleteOldSegments(now));
+            }
+
+            if (skipping)
+            {
+                Try("The expiry of records", log, now, static (log, now) => log.Retention.SkipExpired(now));
             }
 
             if (expiration)
@@ -124,6 +138,11 @@ internal sealed class LogMaintenance(
             {
                 deleted.Add(deletion.Path, deletion.Due, deletion.Log);
             }
+        }
+
+        foreach (Action roll in directory.Rolls.Tick())
+        {
+            Try("Closing a segment", roll);
         }
 
         RunQueued("Saving a resume point", directory.DuePoints, uptime, options.RecoveryCheckpointIntervalMs, MaxPoints);

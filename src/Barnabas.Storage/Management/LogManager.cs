@@ -67,6 +67,9 @@ internal sealed class LogManager : IDisposable
 
     internal LogCheckpoints Checkpoints { get; }
 
+    /// <summary>Whether the broker would have heard of a longer retention. Later leaders repeat what a leader has deleted.</summary>
+    internal Func<bool> KnowsSettings { get; set; } = static () => true;
+
     /// <summary>The logs that the start did not find, with the offsets that they had reached. Their topics may be deleted.</summary>
     internal Dictionary<TopicPartition, long> Missing { get; } = [];
 

@@ -78,6 +78,28 @@ public sealed class AlterConfigsHandlersTests
         Assert.Equal(ErrorCode.BrokerIdNotRegistered, (await IncrementalHandlerOf(isOfController: true).AskAsync(1, request)).Responses.Single().ErrorCode);
     }
 
+    [Theory]
+    [InlineData("retention.ms", false)]
+    [InlineData("log.retenton.ms", true)]
+    public async Task Key_that_was_meant_as_a_key_of_brokers_is_refused(string key, bool isOfController)
+    {
+        var response = await IncrementalHandlerOf(isOfController).AskAsync(1, new() { Resources = [Change(Broker, "", (key, Set, "-1"))] });
+
+        Assert.Equal(ErrorCode.InvalidRequest, response.Responses.Single().ErrorCode);
+        Assert.Contains("log.retention.ms", response.Responses.Single().ErrorMessage);
+    }
+
+    [Fact]
+    public async Task Misspelt_key_that_is_stored_blocks_no_other_change()
+    {
+        await SucceedAsync(Change(Broker, "", ("retention.ms", Set, "5"), ("log.retention.ms", Set, "5")));
+        await SucceedAsync(Change(Broker, "", ("log.retention.ms", Set, "6")));
+        await SucceedAsync(Change(Broker, "", ("retention.ms", Set, "5"), ("plugin.own.key", Set, "1")));
+        await SucceedAsync(Change(Broker, "", ("retention.ms", Delete, null)));
+
+        Assert.DoesNotContain("retention.ms", _controller.Image.Configurations.Of(ConfigResource.ClusterDefault).Keys);
+    }
+
     [Fact]
     public async Task Validation_changes_nothing()
     {

@@ -40,6 +40,17 @@ public sealed class BrokerConfigurationTests
     }
 
     [Fact]
+    public void Segments_close_early_for_the_retention_unless_their_time_is_set()
+    {
+        Dictionary<string, string> own = new() { ["segment.ms"] = "604800000" };
+
+        Assert.True(Parse().TopicDefaults.Log.RollsForRetention);
+        Assert.False(Parse().ForTopic(own).Log.RollsForRetention);
+        Assert.False(Parse("log.roll.hours=168").TopicDefaults.Log.RollsForRetention);
+        Assert.False(Parse("log.roll.ms=5").TopicDefaults.Log.RollsForRetention);
+    }
+
+    [Fact]
     public void Rolling_and_flushing_follow_their_synonyms()
     {
         BrokerConfiguration hours = Parse("log.roll.hours=1\nlog.roll.jitter.hours=2\nlog.flush.scheduler.interval.ms=3");

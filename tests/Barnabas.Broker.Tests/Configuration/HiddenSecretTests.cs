@@ -16,14 +16,14 @@ public sealed class HiddenSecretTests
             byte[] key = new byte[size];
             random.NextBytes(key);
             string pem = PemEncoding.WriteString("PRIVATE KEY", key);
-            BrokerConfiguration configuration = Parse($"listners=A://:1\nssl.keystore.key={pem}\nlog.retension.hours=1");
+            BrokerConfiguration configuration = Parse($"host.name=a\nssl.keystore.key={pem}\nmy.plugin.hours=1");
             LogLines log = new();
 
             ConfigurationLog.WarnOfKeysWithoutEffect(log, configuration);
 
-            Assert.Matches(@"effect: listners, log.retension.hours, \d+ not shown because they may be parts of a secret \(the first follows ssl.keystore.key;",
+            Assert.Matches(@"effect: host.name, my.plugin.hours, \d+ not shown because they may be parts of a secret \(the first follows ssl.keystore.key;",
                 Assert.Single(log.Texts));
-            Assert.Equal(["listners", "log.retension.hours"],
+            Assert.Equal(["host.name", "my.plugin.hours"],
                 configuration.Describe().Where(static entry => entry.Type == ConfigType.Unknown).Select(static entry => entry.Name));
         }
     }

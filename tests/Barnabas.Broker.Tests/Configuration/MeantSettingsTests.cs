@@ -20,6 +20,19 @@ public sealed class MeantSettingsTests : IDisposable
     [InlineData("listener.name.client.PLAIN.sasl.jaas.config=a", "write listener.name.client.plain.sasl.jaas.config")]
     [InlineData("listener.name.sasl_ssl.ssl.client.auth=required", "no listener SASL_SSL")]
     [InlineData("listener.name.clients.max.connections=5", "no listener CLIENTS")]
+    [InlineData("retention.ms=-1", "retention.ms is a setting of a topic: write log.retention.ms")]
+    [InlineData("retention.ms=-1\nlog.retention.ms=5", "write log.retention.ms")]
+    [InlineData("retension.bytes=5", "write log.retention.bytes")]
+    [InlineData("retention.hours=-1", "write log.retention.hours")]
+    [InlineData("log.segment.ms=5", "write log.roll.ms")]
+    [InlineData("remote.storage.enable=true", "set it on each topic")]
+    [InlineData("share.auto.offset.reset=earliest", "set it on each group")]
+    [InlineData("authorizer.clas.name=a", "resembles authorizer.class.name")]
+    [InlineData("LOG_RETENTOIN_MS=-1", "resembles log.retention.ms")]
+    [InlineData("log.retention.hrs=5", "resembles log.retention.ms and log.retention.hours")]
+    [InlineData("listener.name.client.ssl.client.aut=required", "resembles listener.name.client.ssl.client.auth")]
+    [InlineData("listeners.name.client.ssl.client.auth=required", "resembles listener.name.client.ssl.client.auth")]
+    [InlineData("listener.name.client.plian.sasl.jaas.config=a", "resembles listener.name.client.plain.sasl.jaas.config")]
     [InlineData("ssl.key.password=${env:KEY}", "config.providers")]
     [InlineData(@"ssl.principal.mapping.rules=RULE:^CN=\s*(.*)$/$1/", "line 5 (ssl.principal.mapping.rules) has a backslash")]
     [InlineData("broker.rack=\"a\"", "line 5 (broker.rack) has quotes")]
@@ -41,7 +54,27 @@ public sealed class MeantSettingsTests : IDisposable
     [InlineData("listener.name.other.ssl.client.auth=required")]
     [InlineData("listener.name.third.ssl.client.auth=none\nlistener.name.client.ssl.client.auth=required")]
     [InlineData("ssl.principal.mapping.rules=RULE:^CN=(?<user>.*)$/${user}/")]
+    [InlineData("retention.ms=-1\nlog.retention.ms=-1")]
+    [InlineData("port=9092\nhost.name=a\nadvertised.port=1\nzookeeper.sync.time.ms=2\nreplica.lag.max.messages=3\nquota.producer.default=4")]
+    [InlineData("confluent.license.topic.replication.factor=1\nbroker.users=User:a\nfollower.replication.throttled.replicas=none")]
+    [InlineData("strimzi.authorization.client.id=a\nclient.quota.callback.static.produce=1\nkafka.csv.metrics.dir=/a\nnode.ip=10.0.0.1")]
     public void A_file_that_means_what_it_says_is_accepted(string lines) => Assert.Empty(Load(lines).Errors);
+
+    [Fact]
+    public void No_key_can_lose_its_last_letter_unnoticed()
+    {
+        BrokerConfiguration node = Load("");
+        string[] unnoticed =
+        [
+            .. from definition in ConfigTable.Broker.Definitions.Concat(ConfigTable.Topic.Definitions)
+               let key = definition.Name[..^1]
+               where !ConfigTable.Broker.TryFind(key, out _)
+               where MisspeltKeys.ErrorOf(key, "7", new Dictionary<string, string>(), node) is null
+               select key,
+        ];
+
+        Assert.Empty(unnoticed);
+    }
 
     [Theory]
     [InlineData(@"kafka\data", "kafkadata")]

@@ -23,7 +23,7 @@ public sealed class TopicConfigurationTests
 
     [Fact]
     public void The_default_log_configuration_is_that_of_the_storage_with_a_flush_for_every_write() =>
-        Assert.Equal(LogConfig.Default with { FlushMessages = 1, KeepsLateRecords = true }, Broker.TopicDefaults.Log);
+        Assert.Equal(LogConfig.Default with { FlushMessages = 1, KeepsLateRecords = true, RollsForRetention = true }, Broker.TopicDefaults.Log);
 
     [Theory]
     [InlineData("log.flush.interval.messages=10000", "", 1)]

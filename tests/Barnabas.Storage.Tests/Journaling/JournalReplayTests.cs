@@ -4,6 +4,7 @@ using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
 using Barnabas.Storage.Loading;
 using Barnabas.Storage.Management;
+using Barnabas.Storage.Management.KeptJournals;
 using Barnabas.Storage.Tests.CrashStates;
 using Barnabas.Storage.Tests.Support;
 
@@ -204,6 +205,25 @@ public sealed class JournalReplayTests
         Assert.All(next.Logs, log => Assert.Equal((3 + round, isDamage), (log.LogEndOffset, log.IsLost)));
         Assert.Equal(isDamage ? [$"{Path.GetFileName(path)}.damaged"] : [], next.JournalFiles);
         Assert.Equal(isDamage, next.Lines.Texts.Exists(static text => text.Contains(".damaged is damaged", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_kept_file_names_its_partitions_after_their_notes_are_gone()
+    {
+        CrashDisk disk = _bench.AfterPowerCut();
+        LowerGuard(disk);
+        using (IDiskFile segment = disk.Open(SegmentIn(_bench.Logs[0].DirectoryPath), create: false))
+        {
+            segment.Write(Batch.Of(baseOffset: 3, leaderEpoch: 1, prefix: "theirs"), segment.Length);
+        }
+
+        var next = new JournalBench(disk.State);
+        KeptPartition[] kept = new KeptJournal(next.Disk, new JournalOptions { BlockBytes = JournalBench.Block })
+            .Read(JournalRemains.Kept(next.Disk, JournalBench.Directory));
+
+        Assert.Equal(_bench.Logs.Select(static log => $"{log.TopicPartition}"), kept.Select(static partition => partition.Name));
+        Assert.Equal([(3, false)], kept[0].Batches.Select(static batch => ((int)batch.Frame.BaseOffset, batch.IsInLog)));
+        Assert.All(kept[1..], static partition => Assert.True(Assert.Single(partition.Batches).IsInLog));
     }
 
     /// <summary>Later versions have to read what a crash of this one leaves.</summary>

@@ -151,6 +151,7 @@ public sealed class ContainerImagesTests : IDisposable
     [InlineData("ALLOW_PLAINTEXT_LISTENER", "ALLOW_PLAINTEXT_LISTENER=no")]
     [InlineData("KAFKA_NODE_ID_COMMAND", "KAFKA_NODE_ID_COMMAND=echo 2")]
     [InlineData("KAFKA_ENABLE_FIPS", "KAFKA_ENABLE_FIPS=true")]
+    [InlineData("write KAFKA_LOG_RETENTION_MS", "KAKFA_LOG_RETENTION_MS=-1")]
     [InlineData("KAFKA_CONFLUENT_AUTHORIZER_ACCESS_RULE_PROVIDERS", "KAFKA_CONFLUENT_AUTHORIZER_ACCESS_RULE_PROVIDERS=CONFLUENT")]
     public void What_cannot_be_applied_stops_the_start(string named, params string[] variables)
     {
@@ -158,6 +159,21 @@ public sealed class ContainerImagesTests : IDisposable
         Assert.Contains(named, message);
         Assert.DoesNotContain("hunter2", message);
     }
+
+    [Theory]
+    [InlineData("KAFKA_RETENTION_MS=-1", "write log.retention.ms")]
+    [InlineData("KAFKA_CFG_AUTHORISER_CLASS_NAME=a", "resembles authorizer.class.name")]
+    public void A_variable_that_was_meant_for_a_key_stops_the_start(string variable, string words) =>
+        Assert.Contains(words, Assert.Throws<ConfigurationException>(() => BrokerConfiguration.Parse(Read(variable))).Message);
+
+    [Fact]
+    public void Variables_of_Kubernetes_and_of_other_images_are_no_misspellings() => Assert.Empty(BrokerConfiguration.Parse(Read(
+        "KAFKA_PORT=tcp://10.0.0.1:9092", "KAFKA_PORT_9092_TCP_ADDR=10.0.0.1", "KAFKA_SERVICE_HOST=10.0.0.1", "KAFKA_BROKER_PORT=9092",
+        "KAFKA_NODE_IP=10.0.0.2", "KAFKA_BROKER_1=kafka-1:9092", "KAFKA_BROKERS=kafka:9092", "KAFKA_NAME=/app/kafka", "KAFKA2_BROKER_RACK=b",
+        "KAFKA_BASE_DIR=/opt", "KAFKA_LIB_DIR=/opt/libs", "KAFKA_CREATE_TOPICS=a:1:1", "KAFKA_ADVERTISED_HOST_NAME=kafka",
+        "KAFKA_CFG_LOG_RETENTION_CHECK_INTERVALS_MS=300000", "KAFKA_CFG_MAX_REQUEST_SIZE=5", "KAFKA_FETCH_MIN_BYTES=1",
+        "KAFKA_MAX_MESSAGE_BYTES=5000000", "KAFKA_MESSAGE_MAX_BYTES=5000000", "KAFKA_LOG4J_DIR=/opt/logs",
+        "XKAFKA_BROKER_RACK=a")).Errors);
 
     [Fact]
     public void Variables_that_protect_nothing_on_this_node_are_dropped() => Assert.Empty(BrokerConfiguration.Parse(Read(

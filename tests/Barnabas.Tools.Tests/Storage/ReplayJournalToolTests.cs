@@ -3,6 +3,7 @@ using Barnabas.Broker;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Tools.Tests.Running;
+using Barnabas.Tools.Tests.Status;
 
 namespace Barnabas.Tools.Tests.Storage;
 
@@ -110,10 +111,51 @@ public sealed class ReplayJournalToolTests : IDisposable
         (await StorageAsync("replay-journal", Crashed)).Succeeded();
     }
 
+    [Fact]
+    public async Task The_remedy_of_a_kept_journal_brings_its_records_back()
+    {
+        await CrashAsync();
+        RemoveNotes();
+        await using KafkaBroker node = await StartAsync(Crashed);
+        var person = new OnCall(_address);
+        string kept = Assert.Single(Directory.GetFiles(Crashed, "*.skipped"));
+        JsonNode problem = await person.SeesAmongOthersAsync("journal-not-applied", Path.GetFileName(kept));
+        await WriteAsync("newer");
+        string[] remedy = [.. $"{problem["fix"]}".Split('`')[1].Split(' ').Skip(2).Select(word => word == "FILE" ? kept : word)];
+
+        JsonNode listed = JsonNode.Parse((await OurTool.RunAsync("storage", [.. remedy, "--output", "json"])).Succeeded().Out)![0]!;
+        string missing = (await OurTool.RunAsync("storage", [.. remedy, "--partition", "orders-0"])).Succeeded().Out;
+        await person.RunAsync("produce orders --input json --keep-partitions", missing);
+
+        Assert.Equal(("orders-0", 2), ($"{listed["partition"]}", (int)listed["missing"]!));
+        Assert.Equal("first\nnewer\nsecond\nlast\n", await person.RunAsync("console-consumer --topic orders --partition 0 --offset 0 --max-messages 4"));
+    }
+
+    [Fact]
+    public async Task Records_of_a_removed_partition_are_saved_as_a_segment()
+    {
+        await CrashAsync();
+        Directory.Delete(Path.Combine(Crashed, "orders-0"), recursive: true);
+        (await StorageAsync("replay-journal", Crashed)).Failed();
+        string[] read = ["read-journal", "--files", Assert.Single(Directory.GetFiles(Crashed, "*.skipped"))];
+
+        Assert.Contains("unknown.", (await OurTool.RunAsync("storage", read)).Succeeded().Out);
+        (await OurTool.RunAsync("storage", [.. read, "--save", _home.Combine("saved")])).Succeeded();
+
+        string segment = Assert.Single(Directory.GetFiles(_home.Combine("saved"), "*", SearchOption.AllDirectories));
+        Assert.Contains("payload: last", (await OurTool.RunAsync("dump-log", ["--print-data-log", "--files", segment])).Succeeded().Out);
+        Assert.Contains("exists already", (await OurTool.RunAsync("storage", [.. read, "--save", Crashed])).Failed().Error);
+        Assert.Contains("no records of orders-0", (await OurTool.RunAsync("storage", [.. read, "--partition", "orders-0"])).Failed().Error);
+        Assert.Contains("not named like", (await OurTool.RunAsync("storage", ["read-journal", "--files", segment])).Failed().Error);
+    }
+
     private static string SegmentIn(string directory, string log = "orders-0") => Path.Combine(directory, log, Segment);
 
     private static async Task<ToolResult> DumpAsync(string directory, string log = "orders-0") =>
         (await OurTool.RunAsync("dump-log", ["--print-data-log", "--files", SegmentIn(directory, log)])).Succeeded();
+
+    /// <summary>As other software does with the notes of release 0.10.0.</summary>
+    private void RemoveNotes() => Array.ForEach(Directory.GetFiles(Path.Combine(Crashed, "orders-0"), "*.journal-*"), File.Delete);
 
     /// <summary>Copies the files of a running node, without the part of the segment that was never synced.</summary>
     private async Task CrashAsync()

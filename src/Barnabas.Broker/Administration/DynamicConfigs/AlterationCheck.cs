@@ -88,6 +88,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
             ConfigResourceType.Topic when !IsOfController => CheckProtection(image(), configuration(), alteration),
             ConfigResourceType.Topic or ConfigResourceType.ClientMetrics or ConfigResourceType.Group => ApiError.None,
             ConfigResourceType.Broker when ErrorOfRules(alteration) is { } reason => new(ErrorCode.InvalidRequest, reason),
+            ConfigResourceType.Broker when ErrorOfSpelling(alteration) is { } reason => new(ErrorCode.InvalidRequest, reason),
             ConfigResourceType.Broker when IsOfController => CheckPlugins(alteration),
             ConfigResourceType.Broker => CheckBroker(alteration),
             ConfigResourceType.BrokerLogger when !alteration.Replaces => CheckBrokerLogger(alteration),
@@ -106,6 +107,18 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         }
 
         return TopicRuleSettings.ErrorOf(current, Voters(), alteration.Resource, values);
+    }
+
+    /// <summary>Judges only new values, so that a misspelt key that is already stored blocks no other change.</summary>
+    private string? ErrorOfSpelling(ConfigAlteration alteration)
+    {
+        var stored = image().Configurations.Of(alteration.Resource);
+        var set = alteration.Changes.Where(static change => change.Operation == ConfigOperation.Set)
+            .ToDictionary(static change => change.Name, static change => change.Value!);
+        var values = (alteration.Replaces ? stored.Clear() : stored).SetItems(set);
+        return set.Except(stored)
+            .Select(pair => MisspeltKeys.ErrorOf(pair.Key, pair.Value, values, configuration()))
+            .FirstOrDefault(static error => error is not null);
     }
 
     private ApiError CheckBroker(ConfigAlteration alteration)

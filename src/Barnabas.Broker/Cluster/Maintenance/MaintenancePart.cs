@@ -34,6 +34,7 @@ internal sealed class MaintenancePart : BackgroundPart
         _offline = new(replication.Partitions, storage.Logs, metadata.Source, mode.CheckElections);
         _contact = new(() => metadata.Source.Heartbeats, TimeSpan.FromMilliseconds(node.Configuration.BrokerSessionTimeoutMs), node.Time);
         _holds = new(replication.Partitions, storage.Logs, metadata.Image, () => _contact.IsRecent);
+        storage.Logs.KnowsSettings = () => _contact.IsRecent;
         _cleaner = new CleanerLoop(storage.Logs, _holds, node.Current, Tasks);
         node.Checks.AddInstant("retention", Report);
     }

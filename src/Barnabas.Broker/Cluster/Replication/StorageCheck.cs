@@ -166,7 +166,8 @@ internal sealed class StorageCheck(StoragePart storage, UnhealthyReplicas unheal
         Problem problem = ProblemKind.JournalNotApplied.Of(
             $"Broker {inspection.NodeId} could not write all records of its journal into their segments. "
             + "Partitions without another replica may lack acknowledged records.",
-            "Check the partitions as journal-not-applied in docs/reference/problems.md says. "
+            "On that node, list the missing records with `barnabas storage read-journal --files FILE`, and send them "
+            + "again as journal-not-applied in docs/reference/problems.md says. "
             + "Then delete the file, or move it out of log.dirs. The node needs no restart.");
         string[] details = [.. files.Take(Problem.MaxDetails).Select(static file => $"The broker keeps {file}")];
         inspection.Report(problem with { Nodes = [inspection.NodeId], Details = details });

@@ -1,5 +1,4 @@
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Network.Tls;
@@ -8,24 +7,16 @@ using Barnabas.Protocol.Java;
 namespace Barnabas.Broker.Configuration;
 
 /// <summary>
-/// Finds the keys of a node's file that were evidently meant for a setting, but have no effect. They are refused and not applied,
+/// Finds the keys of a node that were evidently meant for a setting, but have no effect. They are refused and not applied,
 /// because the node may have run without them, for example in another data directory. Stateless.
 /// </summary>
 internal static class MisspeltKeys
 {
-    private static readonly Lazy<ILookup<string, string>> Declared =
-        new(static () => ConfigTable.Broker.Definitions.Select(static definition => definition.Name).ToLookup(UnknownKeys.Plain));
-
     public static IEnumerable<string> Errors(BrokerConfiguration node, IReadOnlyDictionary<string, string> file)
     {
-        foreach ((string key, string value) in file.Where(static pair => !ConfigTable.Broker.TryFind(pair.Key, out _)))
+        foreach ((string key, string value) in file)
         {
-            string[] meant = [.. Meant(UnknownKeys.Plain(key), node)];
-            if (meant.Length > 0 && !meant.Any(name => file.GetValueOrDefault(name)?.Trim() == value.Trim()))
-            {
-                yield return UnknownKeys.Misspelt(key, meant[0]);
-            }
-            else if (meant.Length == 0 && ErrorOfListener(key, node) is { } error)
+            if ((ErrorOf(key, value, file, node) ?? ErrorOfListener(key, node)) is { } error)
             {
                 yield return error;
             }
@@ -37,6 +28,14 @@ internal static class MisspeltKeys
         }
     }
 
+    /// <summary>Returns null unless a key among these settings was meant as another one, which lacks its value.</summary>
+    public static string? ErrorOf(string key, string value, IReadOnlyDictionary<string, string> settings, BrokerConfiguration node) =>
+        !ConfigTable.Broker.TryFind(key, out _)
+        && MeantKeys.Of(key, value, node.ListenerSecurityProtocolMap.Keys) is { } meaning
+        && !meaning.AppliesIn(settings, value)
+            ? meaning.Error
+            : null;
+
     /// <summary>Mapping rules can give a user any name. A wrong spelling beside the right one does no harm.</summary>
     private static string? ErrorOfSuperUsers(BrokerConfiguration node)
     {
@@ -47,17 +46,6 @@ internal static class MisspeltKeys
             : null;
     }
 
-    /// <summary>The keys with this plain spelling, also under the prefixes of listeners and mechanisms.</summary>
-    private static IEnumerable<string> Meant(string plain, BrokerConfiguration node) =>
-        from prefix in node.ListenerSecurityProtocolMap.Keys.SelectMany(PrefixesOf).Prepend("")
-        let start = UnknownKeys.Plain(prefix)
-        where plain.StartsWith(start, StringComparison.Ordinal)
-        from name in Declared.Value[plain[start.Length..]]
-        select prefix + name;
-
-    private static IEnumerable<string> PrefixesOf(string listener) => SaslMechanisms.All
-        .Select(static mechanism => $"{mechanism.ToLowerInvariant()}.").Prepend("").Select(rest => ConfigTable.OfListener(listener, rest));
-
     /// <summary>
     /// Nodes that share a file have different listeners. So a listener that the file does not declare is a mistake only if one of this
     /// node's listeners could use the key, and lacks it.
@@ -66,7 +54,8 @@ internal static class MisspeltKeys
     {
         if (key.Split('.', 4) is not ["listener", "name", var name, var rest]
             || node.ListenerSecurityProtocolMap.ContainsKey(name.ToUpperInvariant())
-            || !ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition))
+            || !ConfigTable.Broker.TryFindWithListenerPrefix(key, out ConfigDefinition? definition)
+            || MeantKeys.Of(key, value: "", node.ListenerSecurityProtocolMap.Keys) is not null)
         {
             return null;
         }

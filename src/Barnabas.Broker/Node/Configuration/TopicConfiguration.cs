@@ -92,6 +92,8 @@ internal sealed class TopicConfiguration
         IndexIntervalBytes = Get(TopicConfigs.IndexIntervalBytes),
         RetentionBytes = Get(TopicConfigs.RetentionBytes),
         RetentionMs = Get(TopicConfigs.RetentionMs),
+        RetentionCheckMs = _layers.Get(LogRetentionCheckIntervalMs),
+        RollsForRetention = !Overrides.ContainsKey(TopicConfigs.SegmentMs.Name) && !_layers.IsSet(LogRollMs.Name) && !_layers.IsSet(LogRollHours.Name),
         KeepsLateRecords = _layers.Get(LogKeepLateRecords),
         FileDeleteDelayMs = Get(TopicConfigs.FileDeleteDelayMs),
 

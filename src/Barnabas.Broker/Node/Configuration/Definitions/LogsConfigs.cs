@@ -35,7 +35,7 @@ internal static class LogsConfigs
 
     public static readonly ConfigKey<long?> LogRollMs =
         Theme.Long("log.roll.ms", High, ClusterWide).ActedOn()
-            .Doc("Roll a segment at this age, even if it is not full.");
+            .Doc("Roll a segment at this age, even if it is not full; unless set, sooner if the retention is short.");
 
     public static readonly ConfigKey<int> LogRollHours =
         Theme.Int("log.roll.hours", High).Default(168).AtLeast(1).ActedOn()
@@ -51,7 +51,7 @@ internal static class LogsConfigs
 
     public static readonly ConfigKey<long?> LogRetentionMs =
         Theme.Long("log.retention.ms", High, ClusterWide).ActedOn()
-            .Doc("Delete records older than this, by whole segments, including the open one; -1 keeps them forever.");
+            .Doc("Delete records older than this; -1 keeps them forever.");
 
     public static readonly ConfigKey<int?> LogRetentionMinutes =
         Theme.Int("log.retention.minutes", High).ActedOn()

@@ -55,11 +55,11 @@ internal static class ServerConfigs
 
     public static readonly ConfigKey<int> NumPartitions =
         Theme.Int("num.partitions", Medium).Default(1).AtLeast(1).ActedOn()
-            .Doc("Number of partitions of a new topic that does not specify it; unless set, one replica for each broker, up to three.");
+            .Doc("Number of partitions of a new topic that does not specify it.");
 
     public static readonly ConfigKey<int> DefaultReplicationFactor =
         Theme.Int("default.replication.factor", Medium).Default(1).ActedOn()
-            .Doc("Replication factor of a new topic that does not specify it.");
+            .Doc("Replication factor of a new topic that does not specify it; unless set, one replica for each broker, up to three.");
 
     public static readonly ConfigKey<int> MaxRequestPartitionSizeLimit =
         Theme.Int("max.request.partition.size.limit", Medium).Default(2000).AtLeast(1).ActedOn()

@@ -219,7 +219,7 @@ internal static class TopicConfigs
     public static readonly ConfigKey<long> RetentionMs =
         Theme.Long("retention.ms", Medium, ClusterWide).Default(604_800_000).AtLeast(-1)
             .From(LogsConfigs.LogRetentionMs).ActedOn()
-            .Doc("Delete records older than this, by whole segments, including the open one; -1 keeps them forever.");
+            .Doc("Delete records older than this; -1 keeps them forever.");
 
     public static readonly ConfigKey<int> SegmentBytes =
         Theme.Int("segment.bytes", Medium, ClusterWide).Default(1_073_741_824).AtLeast(1_048_576)
@@ -239,7 +239,7 @@ internal static class TopicConfigs
     public static readonly ConfigKey<long> SegmentMs =
         Theme.Long("segment.ms", Medium, ClusterWide).Default(604_800_000).AtLeast(1).From(LogsConfigs.LogRollMs)
             .ActedOn()
-            .Doc("Roll a segment at this age, even if it is not full.");
+            .Doc("Roll a segment at this age, even if it is not full; unless set, sooner if the retention is short.");
 
     public static readonly ConfigKey<bool> UncleanLeaderElectionEnable =
         Theme.Boolean("unclean.leader.election.enable", Medium, ClusterWide).Default(false)
