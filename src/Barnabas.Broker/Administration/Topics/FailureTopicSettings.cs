@@ -35,7 +35,12 @@ internal sealed class FailureTopicSettings(MetadataImage image, BrokerConfigurat
         if (source is not null)
         {
             TopicConfiguration configuration = ConfigurationOf(source);
-            settings[MaxBytesKey] = FailureSource.MaxMessageBytesFor(configuration.Log.MaxMessageBytes);
+
+            // An inherited limit may be in the brokers' files, which a controller does not see.
+            if (configuration.Overrides.ContainsKey(MaxBytesKey))
+            {
+                settings[MaxBytesKey] = FailureSource.MaxMessageBytesFor(configuration.Log.MaxMessageBytes);
+            }
 
             // The default number of replicas may be below the source's minimum.
             if (topic.ReplicationFactor > 0 && configuration.Overrides.TryGetValue(MinInSyncKey, out string? minInSync))
