@@ -61,7 +61,7 @@ public sealed record QueueServiceOptions
     /// <remarks>
     /// <para>The default is 1 second. Up to 2 seconds, a group without a delivery limit leaves the wait to the brokers' back-off.</para>
     /// <para>
-    /// While new records fail in a row, each also slows the service down by a tenth of this value, so that an outage does not
+    /// While new records fail in a row, each also slows the service down by a hundredth of this value, so that an outage does not
     /// move the whole queue to the dead letters.
     /// </para>
     /// </remarks>

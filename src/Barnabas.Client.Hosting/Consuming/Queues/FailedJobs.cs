@@ -21,7 +21,7 @@ internal sealed class FailedJobs(
     HandlingContext context)
 {
     /// <summary>Each new job that fails in a row adds this part of the <c>RetryPause</c> to the workers' rest.</summary>
-    private const double RestStep = 0.1;
+    private const double RestStep = 0.01;
 
     /// <summary>The default of <c>share.release.backoff.ms</c>.</summary>
     private static readonly TimeSpan FirstBackoffOfBrokers = TimeSpan.FromSeconds(2);
