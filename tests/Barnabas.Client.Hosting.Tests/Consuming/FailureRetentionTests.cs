@@ -3,10 +3,13 @@ using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Consuming;
 using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Protocol.Copying;
 using Barnabas.Testing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Client.Hosting.Tests.Consuming;
 
@@ -58,6 +61,17 @@ public sealed class FailureRetentionTests
         Assert.Equal(ofRetries, await kafka.SettingAsync(Retries, Retention));
         Assert.Equal("2016384", await kafka.SettingAsync(Letters, "max.message.bytes"));
         Assert.DoesNotContain(service.Log, static line => line.Contains("cannot be read"));
+    }
+
+    [Fact]
+    public async Task The_controller_leaves_to_the_brokers_the_limits_that_the_source_inherits()
+    {
+        await using var kafka = await StartWithOrderAsync();
+
+        var created = await kafka.Admin.CreateTopicsAsync([new NewTopic(Letters) { Source = new FailureSource("shop.orders", TimeSpan.Zero) }]);
+
+        var own = created[Letters].Value.Configs!.Value.Where(static entry => entry.Source == ConfigSource.DynamicTopic);
+        Assert.Equal("cleanup.policy", Assert.Single(own).Name);
     }
 
     [Fact]
@@ -123,20 +137,64 @@ public sealed class FailureRetentionTests
     }
 
     [Fact]
-    public async Task A_queue_service_deletes_the_redriven_jobs_that_it_has_handled()
+    public async Task A_queue_service_deletes_redriven_jobs_up_to_the_first_that_waits()
     {
         await using var kafka = await StartWithOrderAsync();
         await kafka.CreateTopicAsync(Redrives);
-        await kafka.FillAsync(Redrives, 2, first: 1);
+        await using var service = new Instance(kafka, "billing");
+        TimeSpan hour = TimeSpan.FromHours(1);
+        QueueServiceOptions queue = new() { Topics = ["shop.orders"], SweepInterval = Moment, RetryPause = hour, RetryPauseMax = hour };
+        await service.StartAsync(services => services
+            .AddKafkaQueueService<string, string>(queue, static options => options with { GroupId = "billing" })
+            .Handle((record, _, _) => record.Number() == 2 ? throw new IOException("down") : _ledger.Add(service, record)));
+        await kafka.FillAsync(Redrives, 1, first: 1);
+        await _ledger.HasAsync(2);
+        await kafka.QueueDrainedAsync("billing", Redrives, Cluster.Bound);
+
+        await kafka.FillAsync(Redrives, 2, first: 2);
+
+        await StartIsAsync(kafka, Redrives, 1);
+        Assert.Equal(["2", "3"], (await kafka.ReadAsync<string>(Redrives, 2)).Select(static record => record.Value));
+    }
+
+    [Fact]
+    public async Task A_reset_of_the_offsets_alone_deletes_nothing()
+    {
+        await using var kafka = await StartWithOrderAsync();
+        await kafka.CreateTopicAsync(Retries);
+        await kafka.CreateTopicAsync(Redrives);
+        await kafka.FillAsync(Retries, 2, first: 1);
+        await kafka.FillAsync(Redrives, 1, first: 3);
+        Dictionary<TopicPartition, OffsetAndMetadata> ends = new() { [new TopicPartition(Retries, 0)] = new OffsetAndMetadata(2) };
+        (await kafka.Admin.AlterConsumerGroupOffsetsAsync("billing", ends)).EnsureSuccess();
         await using var service = new Instance(kafka, "billing");
 
+        await StartAsync(service, TimeSpan.Zero);
+
+        await StartIsAsync(kafka, Redrives, 1);
+        Assert.Equal(2, (await kafka.ReadAsync<string>(Retries, 0)).Count);
+    }
+
+    [Fact]
+    public async Task Without_the_ACL_Delete_handled_records_stay_and_the_service_goes_on()
+    {
+        await using var kafka = await KafkaCluster.StartSecureAsync(Shop);
+        await kafka.CreateTopicAsync("shop.orders");
+        await kafka.CreateTopicAsync(Redrives);
+        await kafka.FillAsync(Redrives, 1);
+        using var log = new LogLines();
+        await using var service = new Instance(kafka, "billing") { Settings = kafka.ClientProperties(Shop.Name) };
+
         await service.StartAsync(services => services
-            .AddKafkaQueueService<string, string>(
-                new QueueServiceOptions { Topics = ["shop.orders"], SweepInterval = Moment }, static options => options with { GroupId = "billing" })
+            .AddSingleton<ILoggerFactory>(log)
+            .AddKafkaConsumerService<string, string>(Reading(), static options => options with { GroupId = "billing" })
             .Handle((record, _, _) => _ledger.Add(service, record)));
 
-        await StartIsAsync(kafka, Redrives, 2);
-        await _ledger.HasAsync(3);
+        await log.LineAsync("lacks the ACL Delete");
+        await kafka.FillAsync(Redrives, 1, first: 1);
+        await _ledger.HasAsync(2);
+        await service.HealthIsAsync(HealthStatus.Healthy);
+        Assert.Equal(2, (await kafka.ReadAsync<string>(Redrives, 0)).Count);
     }
 
     [Theory]

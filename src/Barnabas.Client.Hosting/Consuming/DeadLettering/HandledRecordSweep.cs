@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Registration;
@@ -10,31 +9,34 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 
 /// <summary>
 /// Deletes from retry and redrive topics what the group has handled, so that these copies do not outlive their source.
-/// It sends no request while those topics are quiet. Thread-safe.
+/// It deletes only below the group's stored position, so it never takes a record that the group would still get.
+/// Thread-safe.
 /// </summary>
 internal sealed class HandledRecordSweep(FailureTopics topics, HandlingContext context)
 {
     public static readonly TimeSpan UsualInterval = TimeSpan.FromSeconds(15);
 
-    /// <summary>Each deletion is an entry in the cluster's log of changes, so the sweep rests for this many intervals after one.</summary>
+    /// <summary>Each deletion is an entry in the cluster's log of changes, so a sweep is followed by this many intervals.</summary>
     private const int RestingIntervals = 20;
 
-    /// <summary>How far this instance has read in each partition.</summary>
-    private readonly ConcurrentDictionary<TopicPartition, Mark> _marks = [];
+    /// <summary>The end of what this instance has received in each partition, until that is deleted.</summary>
+    private readonly ConcurrentDictionary<TopicPartition, long> _received = [];
 
-    /// <summary>The topics in which an ACL or a rule forbids the deletion. Their retention does the work.</summary>
+    /// <summary>The offset of each partition's last deletion. Owned by <see cref="RunAsync"/>.</summary>
+    private readonly Dictionary<TopicPartition, long> _deleted = [];
+
+    /// <summary>The topics in which an ACL or a rule forbids the deletion. Owned by <see cref="RunAsync"/>.</summary>
     private readonly HashSet<string> _refused = [];
 
     /// <summary>Whether the group is a share group.</summary>
     public bool IsOfQueue { get; init; }
 
-    /// <summary>The service has read all records below this offset. Only the group's stored progress decides what is deleted.</summary>
-    public void OnReached(TopicPartition partition, long offset)
+    /// <summary>The service has received the record before this offset, and may not have handled it yet.</summary>
+    public void OnReceived(TopicPartition partition, long end)
     {
-        if (offset > 0 && topics.IsRead(partition.Topic))
+        if (topics.IsRead(partition.Topic))
         {
-            var reached = new Mark(offset, IsSwept: false);
-            _marks.AddOrUpdate(partition, reached, (_, old) => offset > old.Offset || (offset < old.Offset && old.IsSwept) ? reached : old);
+            _received.AddOrUpdate(partition, static (_, end) => end, static (_, old, end) => Math.Max(old, end), end);
         }
     }
 
@@ -46,14 +48,14 @@ internal sealed class HandledRecordSweep(FailureTopics topics, HandlingContext c
         while (!stopping.IsCancellationRequested)
         {
             // Taken before the wait, so that the records have time to be handled and committed.
-            var due = _marks.Where(mark => !mark.Value.IsSwept && !_refused.Contains(mark.Key.Topic)).ToDictionary();
+            var due = _received.Where(mark => !_refused.Contains(mark.Key.Topic)).ToDictionary();
             try
             {
                 await Task.Delay(wait, context.Time, stopping).ConfigureAwait(false);
-                wait = interval;
-                if (due.Count > 0 && await SweepAsync(due, stopping).ConfigureAwait(false))
+                wait = due.Count > 0 ? interval * RestingIntervals : interval;
+                if (due.Count > 0)
                 {
-                    wait = interval * RestingIntervals;
+                    await SweepAsync(due, stopping).ConfigureAwait(false);
                 }
             }
             catch (Exception failure) when (failure is KafkaException || stopping.IsCancellationRequested)
@@ -63,70 +65,67 @@ internal sealed class HandledRecordSweep(FailureTopics topics, HandlingContext c
         }
     }
 
-    /// <summary>Returns whether it has tried to delete records.</summary>
-    private async Task<bool> SweepAsync(Dictionary<TopicPartition, Mark> due, CancellationToken stopping)
+    private async Task SweepAsync(Dictionary<TopicPartition, long> due, CancellationToken stopping)
     {
         AdminClient admin = SideClients.AdminLike(context.Client);
         await using (admin.ConfigureAwait(false))
         {
-            var earliest = due.Keys.ToDictionary(static partition => partition, static _ => OffsetSpec.Earliest);
-            var starts = await admin.ListOffsetsAsync(earliest, cancellation: stopping).ConfigureAwait(false);
-            var progress = await ProgressAsync(admin, due.Keys, stopping).ConfigureAwait(false);
-            Dictionary<TopicPartition, long> deletions = [];
-            foreach (var (partition, mark) in due)
+            TopicPartition[] allowed = await AllowedAsync(admin, due.Keys, stopping).ConfigureAwait(false);
+            if (allowed.Length == 0)
             {
-                if (starts[partition].IsSuccess && progress.TryGetValue(partition, out long handled))
-                {
-                    long end = Math.Min(handled, mark.Offset);
-                    if (end > starts[partition].Value.Offset)
-                    {
-                        deletions[partition] = end;
-                    }
-                    else if (end == mark.Offset)
-                    {
-                        _marks.TryUpdate(partition, mark with { IsSwept = true }, mark);
-                    }
-                }
-                else if (starts[partition].Error?.Code == ErrorCode.UnknownTopicOrPartition)
-                {
-                    _marks.TryRemove(partition, out _);
-                }
+                return;
             }
 
-            if (deletions.Count > 0)
+            var deletions = (await PositionsAsync(admin, allowed, stopping).ConfigureAwait(false))
+                .Select(stored => KeyValuePair.Create(stored.Key, Math.Min(stored.Value, due[stored.Key])))
+                .Where(deletion => deletion.Value > 0 && deletion.Value != _deleted.GetValueOrDefault(deletion.Key))
+                .ToDictionary();
+            if (deletions.Count == 0)
             {
-                NoteRefusals(await admin.DeleteRecordsAsync(deletions, cancellation: stopping).ConfigureAwait(false));
+                return;
             }
 
-            return deletions.Count > 0;
+            foreach (var (partition, outcome) in await admin.DeleteRecordsAsync(deletions, cancellation: stopping).ConfigureAwait(false))
+            {
+                OnDeleted(partition, deletions[partition], outcome.Error);
+            }
         }
     }
 
-    /// <summary>After any other failure, the next sweep finds the records again.</summary>
-    private void NoteRefusals(Outcomes<TopicPartition, long> outcomes)
+    /// <summary>Asks first, because the brokers would report a denied deletion to the operator.</summary>
+    private async Task<TopicPartition[]> AllowedAsync(
+        AdminClient admin, IReadOnlyCollection<TopicPartition> partitions, CancellationToken stopping)
     {
-        foreach (var (partition, outcome) in outcomes)
+        var names = partitions.Select(static partition => partition.Topic).Distinct();
+        var found = await admin.DescribeTopicsAsync(names, new() { IncludeAuthorizedOperations = true }, stopping).ConfigureAwait(false);
+        foreach (TopicPartition partition in partitions)
         {
-            if (outcome.Error is { Code: ErrorCode.TopicAuthorizationFailed or ErrorCode.PolicyViolation } refusal
-                && _refused.Add(partition.Topic))
+            var topic = found[partition.Topic];
+            if (topic.Error?.Code == ErrorCode.UnknownTopicOrPartition)
             {
-                ConsumerServiceLog.SweepRefused(context.Logger, partition.Topic, refusal.Message);
+                _received.TryRemove(partition, out _);
+            }
+            else if (topic.IsSuccess && topic.Value.AuthorizedOperations?.Contains(AclOperation.Delete) == false)
+            {
+                OnRefused(partition.Topic, "The service lacks the ACL Delete on that topic.");
             }
         }
+
+        return [.. partitions.Where(partition => found[partition.Topic].IsSuccess && !_refused.Contains(partition.Topic))];
     }
 
     /// <summary>
-    /// The offset below which the group has handled all records. A queue's start offset trails its last jobs, so
-    /// only the lag tells that those are settled too.
+    /// Where the group would go on reading. A queue's stored start trails the jobs that were settled last. Its lag would
+    /// cover those too, but is only a count, and says nothing about a particular record.
     /// </summary>
-    private async Task<Dictionary<TopicPartition, long>> ProgressAsync(
-        AdminClient admin, IReadOnlyCollection<TopicPartition> partitions, CancellationToken stopping)
+    private async Task<Dictionary<TopicPartition, long>> PositionsAsync(
+        AdminClient admin, TopicPartition[] partitions, CancellationToken stopping)
     {
         if (IsOfQueue)
         {
             var starts = await admin.ListShareGroupOffsetsAsync(context.Group, partitions, cancellation: stopping).ConfigureAwait(false);
             return starts.Where(static start => start.Value is { IsSuccess: true, Value: not null })
-                .ToDictionary(static start => start.Key, static start => start.Value.Value!.Lag == 0 ? long.MaxValue : start.Value.Value.StartOffset);
+                .ToDictionary(static start => start.Key, static start => start.Value.Value!.StartOffset);
         }
 
         var commits = await admin.ListConsumerGroupOffsetsAsync(context.Group, partitions, cancellation: stopping).ConfigureAwait(false);
@@ -134,5 +133,28 @@ internal sealed class HandledRecordSweep(FailureTopics topics, HandlingContext c
             .ToDictionary(static commit => commit.Key, static commit => commit.Value.Value!.Offset);
     }
 
-    private sealed record Mark(long Offset, bool IsSwept);
+    private void OnDeleted(TopicPartition partition, long end, KafkaException? failure)
+    {
+        if (failure is null)
+        {
+            _deleted[partition] = end;
+            _received.TryRemove(KeyValuePair.Create(partition, end));
+        }
+        else if (failure.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.PolicyViolation)
+        {
+            OnRefused(partition.Topic, failure.Message);
+        }
+        else
+        {
+            ConsumerServiceLog.NotSwept(context.Logger, failure);
+        }
+    }
+
+    private void OnRefused(string topic, string reason)
+    {
+        if (_refused.Add(topic))
+        {
+            ConsumerServiceLog.SweepRefused(context.Logger, topic, reason);
+        }
+    }
 }

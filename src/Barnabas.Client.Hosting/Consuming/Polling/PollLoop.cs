@@ -159,6 +159,14 @@ internal sealed class PollLoop<TKey, TValue>(
         ApplyPauses();
         ConsumerRecords<TKey, TValue> records = await consumer.PollAsync(wait, stopping).ConfigureAwait(false);
         dispatcher.Add(records);
+        if (context.Service.DeadLetters && records.Count > 0)
+        {
+            foreach (var (partition, next) in records.NextOffsets)
+            {
+                _sweep.OnReceived(partition, next.Offset);
+            }
+        }
+
         await resets.ReportAsync(consumer, stopping).ConfigureAwait(false);
         await commits.CommitIfDueAsync(_assigned.Count, Progress, stopping).ConfigureAwait(false);
         if (_assigned.Count > 0 && context.Control.Replays.Peek() is { } request)
@@ -178,11 +186,6 @@ internal sealed class PollLoop<TKey, TValue>(
         Dictionary<TopicPartition, OffsetAndMetadata> positions = consumer.Positions();
         dispatcher.HoldBack(positions);
         resets.LeaveOutUnreported(positions);
-        foreach (var (partition, position) in positions)
-        {
-            _sweep.OnReached(partition, position.Offset);
-        }
-
         return context.Notes.AddTo(positions);
     }
 

@@ -126,7 +126,7 @@ internal sealed class QueueLoop<TKey, TValue>(
                     _unfinished[delivery] = delivery.Record.Timestamp;
                     await processor.ProcessAsync(delivery, stopping).ConfigureAwait(false);
                     _unfinished.TryRemove(delivery, out _);
-                    sweep.OnReached(delivery.Record.TopicPartition, delivery.Record.Offset + 1);
+                    sweep.OnReceived(delivery.Record.TopicPartition, delivery.Record.Offset + 1);
                 }
             }
         }
