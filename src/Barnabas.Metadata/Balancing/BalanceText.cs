@@ -22,6 +22,9 @@ internal static class BalanceText
         _ => "to spread the leaders",
     };
 
+    public static string GrowthEnded(string topic) =>
+        $"{topic} no longer grows with the cluster. To add replicas, use 'barnabas topics --alter --replication-factor'";
+
     public static string Hidden(int partitions) =>
         $"{Count(partitions, "partition")} cannot be checked or moved without the right to describe all topics";
 

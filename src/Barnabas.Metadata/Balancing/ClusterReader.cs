@@ -19,6 +19,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
     private const sbyte DynamicBrokerSource = 2;
     private const sbyte DefaultSource = 5;
     private const int MaxTopicsPerRequest = 1000;
+    private const short FlexibleDescribeConfigs = 4;
 
     /// <summary>ListOffsets of Kafka 4.0. Older brokers may ignore a throttle that is set for the whole cluster.</summary>
     private const short ModernListOffsets = 10;
@@ -270,7 +271,12 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         var internals = metadata.Topics.Where(static topic => topic.IsInternal).Select(static topic => topic.Name).ToHashSet();
         foreach (string[] names in metadata.Topics.Select(static topic => topic.Name!).Chunk(MaxTopicsPerRequest))
         {
-            var response = await brokers.SendAsync(_source, Describe(ConfigResourceType.Topic, names, keys)).ConfigureAwait(false);
+            var response = await brokers.SendAsync(_source, ApiKey.DescribeConfigs, version =>
+            {
+                DescribeConfigsRequest request = Describe(ConfigResourceType.Topic, names, keys);
+                request.UnknownTaggedFields = version >= FlexibleDescribeConfigs ? [DefaultFactor.Field] : null;
+                return request;
+            }).ConfigureAwait(false);
             foreach (var result in response.Results.Where(static result => result.ErrorCode != ErrorCode.UnknownTopicOrPartition))
             {
                 string name = result.ResourceName;
@@ -278,6 +284,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
                 topics[name] = new TopicSnapshot(name, int.Parse(Value(MinIsr) ?? "1", CultureInfo.InvariantCulture))
                 {
                     IsMinIsrDefault = result.Configs.Exists(static setting => setting is { Name: MinIsr, ConfigSource: DefaultSource }),
+                    HasDefaultFactor = DefaultFactor.IsIn(result.UnknownTaggedFields),
                     IsInternal = internals.Contains(name),
                     IsTiered = Value(TieredTopic) == "true",
                     ThrottledLeaders = Items(Throttles.LeaderReplicas),

@@ -1,3 +1,5 @@
+using Barnabas.Metadata.Images;
+
 namespace Barnabas.Metadata.Balancing;
 
 /// <summary>What the balancer knows of a cluster at one moment. Not changed once it has been read.</summary>
@@ -52,6 +54,19 @@ internal sealed record ClusterSnapshot(
         }
     }
 
+    /// <summary>The topics to which the brokers would add replicas now.</summary>
+    public HashSet<string> GrowingTopics()
+    {
+        int attainable = Math.Min(DefaultReplicas.MaxFactor, Brokers.Values.Count(static broker => broker is { IsUp: true, IsCordoned: false }));
+        Func<string, bool>? isExcluded = Goals.ExclusionOf(this);
+        return
+        [
+            .. Partitions.Values.Where(p => p.Topic.HasDefaultFactor && p.Replicas.Length < attainable)
+                .Select(static p => p.Topic.Name)
+                .Where(name => isExcluded?.Invoke(name) != true),
+        ];
+    }
+
     /// <summary>The brokers that are down and still have replicas. An empty one is as good as retired.</summary>
     public int[] MissingBrokers() =>
         [.. Partitions.Values.SelectMany(static p => p.Replicas).Where(id => !IsUp(id)).Distinct().Order()];
@@ -66,6 +81,8 @@ internal readonly record struct PartitionName(string Topic, int Index)
 internal sealed record BrokerSnapshot(int Id, string? Rack, bool IsUp, IReadOnlyList<DiskSnapshot> Disks)
 {
     public bool HasFailedDisk => Disks.Any(static disk => disk.IsOffline);
+
+    public bool IsCordoned => Disks.Count > 0 && Disks.All(static disk => disk.IsCordoned);
 
     public bool HasTieredStorage { get; init; }
 
@@ -91,6 +108,9 @@ internal sealed record TopicSnapshot(string Name, int MinIsr = 1)
 {
     /// <summary>Whether nobody has set <see cref="MinIsr"/>, which then follows the number of replicas.</summary>
     public bool IsMinIsrDefault { get; init; }
+
+    /// <inheritdoc cref="TopicImage.HasDefaultFactor"/>
+    public bool HasDefaultFactor { get; init; }
 
     public bool IsInternal { get; init; }
 

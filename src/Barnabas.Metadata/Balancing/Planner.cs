@@ -25,8 +25,12 @@ internal static class Planner
     {
         var layout = new Layout(cluster, goals);
         BrokerLoad[] before = Loads(layout);
+        Remark[] obstacles = CheckRacks(layout);
+
+        // A further copy helps in any rack, and nobody has asked for it who could correct the racks first.
+        goals = obstacles is [] ? goals : new Goals(Goal.Factor) { Growth = goals.Growth };
         var replacements = new Replacements(cluster, goals, layout, rank);
-        List<Remark> notes = replacements.CheckRacks() ? Pursue(cluster, goals, layout, replacements) : [];
+        List<Remark> notes = Pursue(cluster, goals, layout, replacements);
         BrokerLoad[] after = Loads(layout);
         PlannedMove[] moves =
         [
@@ -36,11 +40,19 @@ internal static class Planner
         var brokers = layout.Hosts.Select(host => new BrokerChange(host.Broker, before[host.Index], after[host.Index]));
         return new BalancePlan(moves, [.. brokers])
         {
-            Refusals = [.. replacements.Refusals],
+            Refusals = [.. obstacles, .. replacements.Refusals],
             Deferred = replacements.Deferred,
             Notes = notes,
             BusiestBytes = Busiest(moves),
         };
+    }
+
+    private static Remark[] CheckRacks(Layout layout)
+    {
+        var open = layout.Hosts.Where(static host => host.IsOpen).ToLookup(static host => host.Broker.Rack is null);
+        return open.Count < 2
+            ? []
+            : [new Remark(null, $"Broker {open[true].First().Id} has no rack, but others have. Set broker.rack on all or on none")];
     }
 
     /// <summary>Changes the layout, and returns the notes.</summary>

@@ -19,18 +19,6 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
     /// <summary>What gets worse, because an operator's order leaves no choice.</summary>
     public List<Remark> Warnings { get; } = [];
 
-    public bool CheckRacks()
-    {
-        var open = layout.Hosts.Where(static host => host.IsOpen).ToLookup(static host => host.Broker.Rack is null);
-        if (open.Count == 2)
-        {
-            string text = $"Broker {open[true].First().Id} has no rack, but others have. Set broker.rack on all or on none";
-            _refusals.Add(new Remark(null, text));
-        }
-
-        return open.Count < 2;
-    }
-
     public void FindNeeds()
     {
         if (goals is { DrainedBroker: null, Lost: [], Factors.Count: 0, Growth.Count: 0 })
@@ -85,12 +73,12 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
     private string? Examine(Placement p)
     {
         PartitionSnapshot partition = p.Partition;
-        int grown = Math.Max(p.Sites.Count, goals.Growth.GetValueOrDefault(partition.Topic.Name));
-        int factor = goals.Factors.GetValueOrDefault(partition.Topic.Name, grown);
+        bool isAsked = goals.Factors.TryGetValue(partition.Topic.Name, out int asked);
+        int factor = isAsked ? asked : FittingFactorOf(p);
         int[] drained = Array.FindAll(partition.Replicas, id => goals.Drains(cluster, partition, id));
         int[] lost = Array.FindAll(partition.Replicas, id => goals.GivesUp(cluster, partition, id));
         bool isConcerned = drained.Length + lost.Length > 0 || (partition.IsMoving
-            ? goals.Factors.ContainsKey(partition.Topic.Name) || p.Sites.Exists(s => s.Disk is { } d && goals.Drains(d))
+            ? isAsked || p.Sites.Exists(s => s.Disk is { } d && goals.Drains(d))
             : factor != p.Sites.Count);
         if (!isConcerned)
         {
@@ -129,21 +117,44 @@ internal sealed class Replacements(ClusterSnapshot cluster, Goals goals, Layout 
         {
             ([_, ..], _) => Goal.Heal,
             (_, [_, ..]) => Goal.Drain,
-            _ => grown > p.Sites.Count ? Goal.Heal : Goal.Factor,
+            _ => isAsked ? Goal.Factor : Goal.Heal,
         };
+        if (!isAsked && factor < p.Sites.Count)
+        {
+            string text = $"keeps only {Wording.Count(factor, "replica")} until the cluster grows, because no further broker is left";
+            Warnings.Add(new Remark(partition.Name, text));
+        }
+
         _unplaced.Add(new Need(p, leaving, factor, goal));
         return null;
+    }
+
+    /// <summary>
+    /// A default factor follows the number of brokers in both directions, or else growth could block a drain. Brokers that
+    /// are down count, so that an outage never lowers it.
+    /// </summary>
+    private int FittingFactorOf(Placement p)
+    {
+        if (p.Partition.Topic.HasDefaultFactor && goals is { DrainedBroker: { } drained, DrainedDirectory: null })
+        {
+            int remaining = layout.Hosts.Count(host =>
+                host.Id != drained && (!host.Broker.IsCordoned || p.Partition.Replicas.Contains(host.Id)));
+            return Math.Clamp(remaining, 1, p.Sites.Count);
+        }
+
+        return Math.Max(p.Sites.Count, goals.Growth.GetValueOrDefault(p.Partition.Topic.Name));
     }
 
     private bool TryPlace(Need need)
     {
         Placement p = need.Placement;
+        Goal goal = goals.Factors.ContainsKey(p.Partition.Topic.Name) ? Goal.Factor : need.Goal;
         while (p.Sites.Count > need.Factor)
         {
-            p.Remove(LeastUseful(p, need.Leaving), Goal.Factor);
+            p.Remove(LeastUseful(p, need.Leaving), goal);
         }
 
-        return Replace(need) && Grow(p, need.Factor, need.Goal == Goal.Heal ? Goal.Heal : Goal.Factor);
+        return Replace(need) && Grow(p, need.Factor, goal);
     }
 
     private static int LeastUseful(Placement p, List<Site> leaving) => p.Sites.Index().MaxBy(slot => (

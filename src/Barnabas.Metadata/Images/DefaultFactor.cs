@@ -17,10 +17,10 @@ internal static class DefaultFactor
     private const int Tag = ExtensionTags.DefaultFactor;
     private const int IdBytes = 16;
 
-    /// <summary>The field of a marked topic's record.</summary>
+    /// <summary>The field of a marked topic's record. DescribeConfigs adds it to such a topic's result if the request has it.</summary>
     public static RawTaggedField Field => new(Tag, ReadOnlyMemory<byte>.Empty);
 
-    public static bool IsIn(TopicRecord record) => ExtensionField.Has(Tag, record.UnknownTaggedFields);
+    public static bool IsIn(List<RawTaggedField>? fields) => ExtensionField.Has(Tag, fields);
 
     /// <summary>Sets or ends the mark of an existing topic. For other software this record does nothing.</summary>
     public static VersionedRecord Note(Guid topicId, bool isMarked)

@@ -25,7 +25,7 @@ internal sealed class TopicsDelta(TopicsImage image)
     internal void Replay(TopicRecord record) => Create(new TopicDelta(record.Name, record.TopicId, null)
     {
         Origin = TopicImage.OriginIn(record),
-        HasDefaultFactor = DefaultFactor.IsIn(record),
+        HasDefaultFactor = DefaultFactor.IsIn(record.UnknownTaggedFields),
     });
 
     internal void SetDefaultFactor(Guid topicId, bool isMarked) => Change(topicId, nameof(NoOpRecord)).HasDefaultFactor = isMarked;

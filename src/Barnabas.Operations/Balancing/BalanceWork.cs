@@ -109,6 +109,13 @@ internal class BalanceWork : IAsyncDisposable
     {
         Round last = await FollowAsync(command, goals, onRound).ConfigureAwait(false);
 
+        // The brokers would otherwise begin the same moves again as soon as the command's entry is gone.
+        if (goals.IsCancelling && last.Cluster.GrowingTopics() is { Count: > 0 } growing)
+        {
+            await PinAsync(growing).ConfigureAwait(false);
+            last.Notes = [.. growing.Order(StringComparer.Ordinal).Select(static topic => new Remark(null, BalanceText.GrowthEnded(topic)))];
+        }
+
         // Moves that have stalled keep the rate that the operator has chosen.
         var rates = last.IsBusy ? [] : last.Cluster.Journal.OfType<ThrottleEntry>();
         await ChangeAsync(new SettingChanges().Erase(command).Erase(rates)).ConfigureAwait(false);

@@ -60,8 +60,11 @@ internal sealed class BalanceTool : Tool
         }
         else if (run.Has(Cancel))
         {
-            await work.ExecuteAsync(cluster, goals with { IsCancelling = true }).ConfigureAwait(false);
-            run.Results.Tell("The balancer has no moves and no throttles left.");
+            Round last = await work.ExecuteAsync(cluster, goals with { IsCancelling = true }).ConfigureAwait(false);
+            foreach (string line in BalanceText.Few(last.Notes).Append("The balancer has no moves and no throttles left."))
+            {
+                run.Results.Tell(line);
+            }
         }
         else
         {

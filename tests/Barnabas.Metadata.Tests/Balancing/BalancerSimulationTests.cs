@@ -1,4 +1,5 @@
 using Barnabas.Metadata.Balancing;
+using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
 
@@ -6,7 +7,7 @@ namespace Barnabas.Metadata.Tests.Balancing;
 
 /// <summary>
 /// Two loops whose requests interleave, get lost or are their last, while brokers restart and disks fill up. Then one
-/// broker stays away, and the cluster has to heal and come to rest.
+/// broker stays away, and the cluster has to heal and come to rest. With odd seeds, some topics also have to grow.
 /// </summary>
 public sealed class BalancerSimulationTests
 {
@@ -19,7 +20,7 @@ public sealed class BalancerSimulationTests
     private static void Run(int seed)
     {
         var random = new Random(seed);
-        var brokers = new SimulatedBrokers(random);
+        var brokers = new SimulatedBrokers(random, earlyTopics: seed % 2 * 4);
         brokers.Settings[("t.0", Throttles.LeaderReplicas)] = "0:1";
         brokers.Settings[("t.1", Throttles.FollowerReplicas)] = "*";
         brokers.Settings[("2", Throttles.LeaderRate)] = "7";
@@ -42,6 +43,15 @@ public sealed class BalancerSimulationTests
         brokers.Full.Clear();
         Enumerable.Range(1, SimulatedBrokers.Count).ToList().ForEach(id => brokers.Quorum.Heartbeat(id));
         Pass(20, 4000);
+
+        // A move that the other loop has cancelled is tried again after ten minutes.
+        for (int leaps = 0; DefaultFactor.LaggingIn(brokers.Quorum.Image).Any(); leaps++)
+        {
+            Assert.InRange(leaps, 0, 8);
+            Pass(1, 600_000);
+            Pass(60, 4000);
+        }
+
         brokers.Quorum.Fence(lost);
 
         // Each leap ends the rest of the partitions that have moved, so only a cluster that is even stays still.
@@ -113,7 +123,9 @@ public sealed class BalancerSimulationTests
                 try
                 {
                     ClusterSnapshot cluster = await balancer.Reader.ReadAsync();
-                    Goals goals = pilot.GoalsFor(cluster, new Goals(), healAfterMs: 20_000, _brokers.Quorum.NowMs);
+                    MetadataImage seen = _brokers.Seen;
+                    var growth = DefaultFactor.LaggingIn(seen).ToDictionary(static topic => topic.Name, _ => DefaultFactor.AttainableIn(seen.Cluster));
+                    Goals goals = pilot.GoalsFor(cluster, new Goals { Growth = growth }, healAfterMs: 20_000, _brokers.Quorum.NowMs);
                     await balancer.StepAsync(cluster, goals with { DelayMs = 20_000 });
                 }
                 catch (BalancingException failure)

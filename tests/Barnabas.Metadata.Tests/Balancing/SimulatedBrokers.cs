@@ -18,12 +18,21 @@ internal sealed class SimulatedBrokers
     private readonly Dictionary<string, long> _sizes = [];
     private readonly Dictionary<(string Topic, int Broker), long> _logs = [];
 
-    public SimulatedBrokers(Random random)
+    /// <summary>The early topics are created with the default factor when only the first broker has started.</summary>
+    public SimulatedBrokers(Random random, int earlyTopics = 0)
     {
-        for (int id = 1; id <= Count; id++)
+        Start(1);
+        for (int index = 0; index < earlyTopics; index++)
         {
-            Quorum.Register(id, rack: $"r{id % 3}");
-            Quorum.Heartbeat(id);
+            string name = $"early.{index}";
+            Quorum.Create(name, replicas: -1);
+            _sizes[name] = random.Next(1, 12) * Sketch.GiB / 2;
+            _logs[(name, 1)] = _sizes[name];
+        }
+
+        for (int id = 2; id <= Count; id++)
+        {
+            Start(id);
         }
 
         for (int index = 0; index < 10; index++)
@@ -36,6 +45,12 @@ internal sealed class SimulatedBrokers
         }
 
         Seen = Quorum.Image;
+
+        void Start(int id)
+        {
+            Quorum.Register(id, rack: $"r{id % 3}");
+            Quorum.Heartbeat(id);
+        }
     }
 
     public TestController Quorum { get; } = new(brokers: 0);
@@ -100,15 +115,17 @@ internal sealed class SimulatedBrokers
         return Checked(() => Quorum.Apply(Quorum.Controller.AlterPartitionReassignments(request)));
     }
 
-    /// <summary>Only a fault may take a partition below its minimum, and nothing may change its replication factor.</summary>
+    /// <summary>Only a fault may take a partition below its minimum, and only growth may change its replication factor.</summary>
     private T Checked<T>(Func<T> change)
     {
         TopicImage[] before = [.. Topics];
         T result = change();
-        foreach (var (old, now) in before.Zip(Topics, static (a, b) => (a.Partitions[0], b.Partitions[0])))
+        foreach (var (topic, now) in before.Zip(Topics, static (a, b) => (a, b.Partitions[0])))
         {
-            Assert.InRange(now.Isr.Length, Math.Min(old.Isr.Length, MinIsr), Count);
-            Assert.Equal(3, now.Replicas.Length - now.RemovingReplicas.Length);
+            PartitionRegistration old = topic.Partitions[0];
+            int factor = topic.HasDefaultFactor ? Math.Min(EffectiveMinimum.FactorOf(old), 3) : 3;
+            Assert.InRange(now.Isr.Length, Math.Min(old.Isr.Length, DefaultReplicas.MinInSyncOf(factor)), Count);
+            Assert.InRange(now.Replicas.Length - now.RemovingReplicas.Length, factor, 3);
         }
 
         return result;

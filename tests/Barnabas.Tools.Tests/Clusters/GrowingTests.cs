@@ -6,6 +6,7 @@ using Barnabas.Broker.Topics;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Consuming;
+using Barnabas.Metadata.Balancing;
 using Barnabas.Tools.Tests.Running;
 using Barnabas.Tools.Tests.Status;
 
@@ -16,6 +17,7 @@ namespace Barnabas.Tools.Tests.Clusters;
 public sealed class GrowingTests : IAsyncDisposable
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(90);
+    private static readonly CommandEntry Command = new(1);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly int[] _clientPorts = [Ports.Next(), Ports.Next(), Ports.Next()];
@@ -72,31 +74,56 @@ public sealed class GrowingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Status_names_a_topic_until_it_has_grown_and_a_chosen_factor_stays()
+    public async Task Status_names_a_topic_until_it_has_grown_and_a_drain_takes_the_replica_back()
     {
-        KafkaBroker first = await StartAsync(Configure(1, InCluster(1)));
-        var person = new OnCall(Address(1));
-        await person.RunAsync("topics --create --topic orders");
-        await person.RunAsync("topics --create --topic scratch");
-        await person.RunAsync("topics --alter --topic scratch --replication-factor 1");
-
-        // The balancer refuses to work while only some brokers have a rack.
-        string file = Configure(2, [.. InCluster(2)[1..3], "process.roles=broker", "broker.rack=b"]);
-        (await OurTool.RunAsync("storage", ["format", "-t", first.ClusterId, "-c", file])).Succeeded();
-        KafkaBroker second = await StartAsync(file);
+        var (first, person) = await HoldGrowthAsync();
         Assert.DoesNotContain("scratch", $"{await person.SeesAmongOthersAsync("topics-growing", "orders")}");
 
-        await second.StopAsync();
-        await StartAsync(Configure(2, [.. InCluster(2)[1..3], "process.roles=broker"]));
+        await person.RunAsync($"configs --alter --broker-defaults --delete-config {Command.Key}");
         await Poll.UntilAsync("orders has grown", Bound, () => first.Image.Topics.Partition("orders", 0)!.Isr.Length == 2);
         await person.SeesNoProblemAsync();
         Assert.Single(first.Image.Topics.Partition("scratch", 0)!.Replicas);
+
+        Assert.Contains("orders-0 keeps only 1 replica", await person.RunAsync("drain --broker 1"));
+        await Poll.UntilAsync("orders has left", Bound, () => first.Image.Topics.Partition("orders", 0)!.Replicas is [2]);
+
+        await person.RunAsync("configs --alter --entity-type brokers --entity-name 1 --delete-config cordoned.log.dirs");
+        await Poll.UntilAsync("orders has grown again", Bound, () => first.Image.Topics.Partition("orders", 0)!.Isr.Length == 2);
+    }
+
+    [Fact]
+    public async Task Cancellation_ends_the_growth_and_says_so()
+    {
+        var (first, person) = await HoldGrowthAsync();
+        await person.SeesAmongOthersAsync("topics-growing", "orders");
+
+        Assert.Contains("orders no longer grows", await person.RunAsync("balance --cancel"));
+
+        await person.SeesNoProblemAsync();
+        Assert.True(first.Image.Topics.Find("orders") is { HasDefaultFactor: false, Partitions: [{ Replicas: [1] }] });
     }
 
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_nodes.Select(static node => node.KillAsync()));
         _directory.Dispose();
+    }
+
+    /// <summary>Creates a topic with the default factor and one with a chosen factor. A second broker joins while a command works.</summary>
+    private async Task<(KafkaBroker First, OnCall Person)> HoldGrowthAsync()
+    {
+        string[] quorum = ["controller.listener.names=CONTROLLER", $"controller.quorum.bootstrap.servers=127.0.0.1:{_controllerPorts[0]}"];
+        KafkaBroker first = await StartAsync(Configure(1, [InCluster(1)[0], .. quorum]));
+        var person = new OnCall(Address(1));
+        await person.RunAsync("topics --create --topic orders");
+        await person.RunAsync("topics --create --topic scratch");
+        await person.RunAsync("topics --alter --topic scratch --replication-factor 1");
+        await person.RunAsync($"configs --alter --broker-defaults --add-config {Command.Key}=1");
+
+        string file = Configure(2, [.. quorum, "process.roles=broker"]);
+        (await OurTool.RunAsync("storage", ["format", "-t", first.ClusterId, "-c", file])).Succeeded();
+        await StartAsync(file);
+        return (first, person);
     }
 
     private string Address(int id) => $"127.0.0.1:{_clientPorts[id - 1]}";

@@ -38,6 +38,11 @@ internal sealed class DescribeConfigsHandler(BrokerIdentity identity, Func<Metad
                 result.ErrorCode = error.Code;
                 result.ErrorMessage = error.Message;
             }
+            else if (DefaultFactor.IsIn(request.UnknownTaggedFields) && resource.ResourceType == (sbyte)ConfigResourceType.Topic
+                && image().Topics.Find(resource.ResourceName) is { HasDefaultFactor: true })
+            {
+                result.UnknownTaggedFields = [DefaultFactor.Field];
+            }
 
             foreach (var entry in Asked(entries, resource.ConfigurationKeys))
             {
