@@ -91,6 +91,25 @@ public sealed class LogMaintenanceTests : IDisposable
     }
 
     [Fact]
+    public void Starts_that_are_due_together_move_in_turns()
+    {
+        const int Logs = ExpiryRounds.MovesPerSecond + 1;
+        using LogManager manager = Open();
+        PartitionLog[] logs = [.. Enumerable.Range(0, Logs).Select(i => Fill(manager, i, new LogConfig { RetentionMs = Hour }))];
+        _clock.Wall += 2 * Hour;
+        foreach (PartitionLog log in logs)
+        {
+            Assert.Equal(ErrorCode.None, log.BeginLeaderEpoch(0));
+            log.Add(Batch.Of(1, _clock.Wall));
+        }
+
+        Tick(manager, 30_000);
+        Assert.Equal(Logs - 1, logs.Count(static log => log.LogStartOffset == 3));
+        Tick(manager, 1000);
+        Assert.All(logs, static log => Assert.Equal(3, log.LogStartOffset));
+    }
+
+    [Fact]
     public void Logs_that_are_due_together_roll_in_turns()
     {
         const int Logs = PacedRolls.MaxAtOnce + PacedRolls.MaxPerSecond + 1;

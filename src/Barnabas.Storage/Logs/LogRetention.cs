@@ -23,6 +23,18 @@ internal sealed class LogRetention(LogState state, LogWriter writer, LogFlusher 
     /// </summary>
     public long Limit => state.Phase == LogPhase.Full && Commits is { IsStalled: true } ? state.LogEndOffset : state.HighWatermark;
 
+    /// <summary>Whether <see cref="SkipExpired"/> could find anything. Reads no disk.</summary>
+    public bool MaySkipExpired
+    {
+        get
+        {
+            lock (state.AppendLock)
+            {
+                return state.Role is { IsLeader: true } && state.Config.ExpiresByAge && state.LogStartOffset < state.LogEndOffset;
+            }
+        }
+    }
+
     /// <summary>Notes that the leader of an epoch has checked the end of this log, if the log is empty.</summary>
     public ErrorCode NoteIfEmptied(int leaderEpoch)
     {

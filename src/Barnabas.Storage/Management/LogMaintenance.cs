@@ -29,6 +29,7 @@ internal sealed class LogMaintenance(
     /// <summary>After a start, the time that producers get to retry, however long the node was down.</summary>
     private const long MaxProducerGraceMs = TimeSpan.MillisecondsPerHour;
 
+    private readonly ExpiryRounds _expiry = new(options.RetentionCheckIntervalMs);
     private readonly long _started = context.Uptime;
     private readonly long _firstCheck = context.UptimeAfter(options.InitialTaskDelayMs);
     private long _nextRetention = context.UptimeAfter(options.InitialTaskDelayMs);
@@ -37,9 +38,6 @@ internal sealed class LogMaintenance(
     private long _nextProducerExpiration = context.UptimeAfter(options.InitialTaskDelayMs);
 
     private bool _hasTimedWork = true;
-
-    /// <summary>Whether the last retention check has yet to skip expired records, which waits for current settings.</summary>
-    private bool _owesSkipping;
 
     /// <summary>Makes the next run visit the logs. Thread-safe.</summary>
     public void OnTimedWork() => Volatile.Write(ref _hasTimedWork, true);
@@ -60,10 +58,7 @@ internal sealed class LogMaintenance(
         bool retention = IsDue(ref _nextRetention, options.RetentionCheckIntervalMs, uptime);
         bool expiration = IsDue(ref _nextProducerExpiration, options.ProducerExpirationCheckIntervalMs, uptime)
             && uptime - _started >= Math.Min(context.ProducerIdExpirationMs(), MaxProducerGraceMs);
-        _owesSkipping |= retention;
-        bool skipping = _owesSkipping && manager.KnowsSettings();
-        _owesSkipping &= !skipping;
-        bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || skipping || expiration;
+        bool mayHaveWork = Interlocked.Exchange(ref _hasTimedWork, false) || retention || expiration;
         Try("Checking the free space", directory.Room.Check);
         Try("Preparing the journal", directory.Journal.Tend);
         Try("Comparing the kept logs of moves", () => manager.Moving.Kept.DeleteUnneededIn(directory.DirectoryPath));
@@ -72,10 +67,8 @@ internal sealed class LogMaintenance(
         {
             Try("The expiry of strays", () => StrayExpiry.Run(manager, directory, context, now));
             context.Try("The expiry of remembered ends", manager.Ends.Tidy);
-        }
+            _expiry.OnCheck();
 
-        if (retention || skipping)
-        {
             // Names hash differently in each process, and a simulation has to repeat the deletions in the same order.
             logs = logs.OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal);
         }
@@ -98,11 +91,6 @@ internal sealed class LogMaintenance(
                 Try("Retention", log, now, static (log, now) => log.DeleteOldSegments(now));
             }
 
-            if (skipping)
-            {
-                Try("The expiry of records", log, now, static (log, now) => log.Retention.SkipExpired(now));
-            }
-
             if (expiration)
             {
                 Try("The expiry of producers", log, now, static (log, now) => log.ExpireProducers(now));
@@ -116,6 +104,11 @@ internal sealed class LogMaintenance(
                 Try("A flush", log, uptime, static (log, uptime) => log.Flusher.FlushIfDueAt(uptime));
                 Try("The deletion of files", log, uptime, static (log, uptime) => log.DeleteFilesDueAt(uptime));
             }
+        }
+
+        if (_expiry.HasWork && manager.KnowsSettings())
+        {
+            SkipExpired(logs, now);
         }
 
         Try("Renaming partition directories", () => manager.Removals.Retry(directory));
@@ -187,6 +180,15 @@ internal sealed class LogMaintenance(
     }
 
     private void Try(string task, Action work) => context.Try(task, () => manager.Guarded(directory, work));
+
+    private void SkipExpired(IEnumerable<PartitionLog> logs, long now) => _expiry.Continue(
+        logs.Where(log => log.Home == directory).OrderBy(static log => log.DirectoryPath, StringComparer.Ordinal),
+        log =>
+        {
+            long start = log.LogStartOffset;
+            Try("The expiry of records", log, now, static (log, now) => log.Retention.SkipExpired(now));
+            return log.LogStartOffset > start;
+        });
 
     private void RunQueued(string task, WorkQueue queue, long uptime, long delayMs, int maxSteps)
     {
