@@ -25,6 +25,9 @@ internal sealed class RecordRanges(long start)
     /// <summary>Valid until ranges are added, split or compacted.</summary>
     public Span<RecordRange> All => CollectionsMarshal.AsSpan(_ranges);
 
+    /// <summary>The ranges in the list and then the waiting ones, without a copy.</summary>
+    public IEnumerable<RecordRange> Unsettled => _ranges.Where(static range => !range.IsSettled).Concat(Waiting.Ranges);
+
     /// <summary>Returns the ranges that have an offset between two offsets, both included.</summary>
     public Span<RecordRange> Overlapping(long first, long last) =>
         first > last ? [] : All[IndexOf(first)..Math.Min(IndexOf(last) + 1, last < Start ? 0 : _ranges.Count)];

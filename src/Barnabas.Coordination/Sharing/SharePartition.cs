@@ -82,6 +82,15 @@ internal sealed class SharePartition
     /// <summary>Whether nothing is locked, delayed or left to write, so that dropping this instance loses nothing.</summary>
     public bool IsIdle => !IsWriting && !NeedsWrite && NextDueMs == RecordRange.Never && NextDeadLetters is null;
 
+    /// <summary>How many ranges wait for another delivery. Each of them takes memory.</summary>
+    public int WaitingRanges => _ranges.Waiting.Ranges.Count;
+
+    /// <summary>Whether a record that keeps failing waits for another delivery.</summary>
+    public bool HasFailingRecords => _ranges.Waiting.Failing > 0;
+
+    /// <summary>The ranges that are not settled, in no order. Valid until the next change.</summary>
+    public IEnumerable<RecordRange> Unsettled => _ranges.Unsettled;
+
     /// <summary>How many records have failed and are not settled.</summary>
     private long Failed => _ranges.Waiting.Count + _survey.Failed;
 

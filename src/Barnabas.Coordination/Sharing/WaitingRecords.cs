@@ -16,6 +16,12 @@ internal sealed class WaitingRecords
 
     public long Count { get; private set; }
 
+    /// <summary>How many of the records <see cref="RecordRange.KeepsFailing">keep failing</see>.</summary>
+    public long Failing { get; private set; }
+
+    /// <summary>In ascending order.</summary>
+    public IReadOnlyCollection<RecordRange> Ranges => _byOffset is null ? Array.Empty<RecordRange>() : _byOffset;
+
     /// <summary>The lowest offset, or the largest number if no record waits.</summary>
     public long First => Count == 0 ? long.MaxValue : _byOffset!.Min.First;
 
@@ -82,6 +88,7 @@ internal sealed class WaitingRecords
             _byOffset!.Add(range);
             _byDue!.Add((range.DueMs, range.First));
             Count += range.Length;
+            Failing += range.KeepsFailing ? range.Length : 0;
         }
     }
 
@@ -90,5 +97,6 @@ internal sealed class WaitingRecords
         _byOffset!.Remove(range);
         _byDue!.Remove((range.DueMs, range.First));
         Count -= range.Length;
+        Failing -= range.KeepsFailing ? range.Length : 0;
     }
 }

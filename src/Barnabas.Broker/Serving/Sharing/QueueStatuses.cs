@@ -12,7 +12,7 @@ internal static class QueueStatuses
         long sinceMs = nowMs;
         long headOffset = state.IsWindowFull && !state.IsCrowded ? state.WindowStart : state.StartOffset;
         RecordRange? head = null;
-        foreach (var range in state.CopyRangesTo([]))
+        foreach (var range in state.Unsettled)
         {
             head = range.First == headOffset ? range : head;
             failing += range.KeepsFailing ? range.Length : 0;

@@ -49,6 +49,9 @@ internal sealed class ShareGroupSettings
 
     public SharePartitionSettings Partition { get; }
 
+    /// <summary>Pauses new deliveries, because the memory budget has no room for more waiting records.</summary>
+    public SharePartitionSettings PartitionWithoutRoom => field ??= Partition with { MaxWaiting = 1 };
+
     public bool IsReadCommitted { get; }
 
     /// <summary>The age of the first record that the group reads in a new partition: null for <c>latest</c>, the maximum for <c>earliest</c>.</summary>

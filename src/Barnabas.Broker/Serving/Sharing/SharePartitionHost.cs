@@ -23,6 +23,7 @@ internal sealed class SharePartitionHost
 
     private readonly Lock _gate = new();
     private readonly MemoryLease _memory;
+    private readonly WaitingMemory _waitingMemory;
     private readonly SharingContext _context;
     private readonly Action<SharePartitionHost> _onClosed;
     private readonly SharePartitionLeader _leader;
@@ -42,6 +43,7 @@ internal sealed class SharePartitionHost
         // The session has been admitted. What this takes counts against its owner's next one.
         _memory = context.Memory.Open(owner, MemoryUse.ShareSessions);
         _memory.ForceGrow(Bytes);
+        _waitingMemory = new WaitingMemory(context.Memory);
         Excerpts = new BatchExcerpts(context.Memory, owner);
         _leaderEpoch = partition.LeaderEpoch;
         _leader = new SharePartitionLeader(_leaderEpoch);
@@ -206,8 +208,8 @@ internal sealed class SharePartitionHost
     private LeaderInputs BeginStep()
     {
         _settings = _context.SettingsOf(Key.GroupId, _settings);
-        var inputs = new LeaderInputs(
-            _context.Time.MonotonicMs, IsLeader, Partition.Log.LogStartOffset, ReadableEnd, _settings.Partition);
+        var settings = _waitingMemory.TryCover(_leader.WaitingRanges) ? _settings.Partition : _settings.PartitionWithoutRoom;
+        var inputs = new LeaderInputs(_context.Time.MonotonicMs, IsLeader, Partition.Log.LogStartOffset, ReadableEnd, settings);
         _context.Metrics.OnExpired(_leader.Observe(inputs));
         return inputs;
     }
@@ -258,6 +260,7 @@ internal sealed class SharePartitionHost
     {
         _timer.Dispose();
         _memory.Dispose();
+        _waitingMemory.Dispose();
         Excerpts.Close();
         Partition.HighWatermarkMoved -= OnReadable;
         Partition.RemoteReadEnded -= OnReadable;

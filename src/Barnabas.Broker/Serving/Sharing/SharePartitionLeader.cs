@@ -10,16 +10,23 @@ namespace Barnabas.Broker.Sharing;
 /// <summary>
 /// Leads one <see cref="SharePartition"/> for one leader epoch and one stored state, as a pure state machine. A step
 /// is <see cref="Observe"/>, an event, and <see cref="TakeEffects"/>; <see cref="SharePartitionHost"/> carries the
-/// effects out. It closes when it is deposed or fenced, or has neither sessions nor work. Not thread-safe.
+/// effects out. It closes when it is deposed or fenced, or has neither sessions nor work nor anything to report. Not thread-safe.
 /// </summary>
 internal sealed class SharePartitionLeader(int leaderEpoch)
 {
+    /// <summary>How long the status shows jobs that keep failing after the last session, which such a job may have crashed.</summary>
+    private const long ReportingMs = TimeSpan.MillisecondsPerHour;
+
+    /// <summary>How often the leader checks meanwhile whether the group was reset or deleted.</summary>
+    private const long ReportingReviewMs = TimeSpan.MillisecondsPerMinute;
+
     private readonly FetchQueue _fetches = new();
     private readonly QueuedWrites _writes = new(leaderEpoch);
     private readonly DeadLetterAttempts _deadLetters = new();
     private LeaderInputs _inputs;
     private SharePartition? _state;
     private int _sessions;
+    private long _reportsUntilMs = long.MinValue;
     private bool _isVerificationDue;
 
     /// <summary>What was known to be stored when the running verification began; null if none runs.</summary>
@@ -42,7 +49,13 @@ internal sealed class SharePartitionLeader(int leaderEpoch)
     /// <summary>Whether a write that fails now is the first in a row.</summary>
     public bool WritesSucceed => !IsClosed && !_writes.IsFailing;
 
+    /// <inheritdoc cref="SharePartition.WaitingRanges"/>
+    public int WaitingRanges => _state?.WaitingRanges ?? 0;
+
     private bool IsClosed => Phase is LeaderPhase.Closing or LeaderPhase.Closed;
+
+    /// <summary>Whether the leader stays without sessions, so that the status shows its jobs that keep failing.</summary>
+    private bool IsReporting => _sessions == 0 && _inputs.NowMs < _reportsUntilMs && _state is { HasFailingRecords: true };
 
     /// <summary>Follows the settings, the log and the time. Returns the number of locks that have expired.</summary>
     public long Observe(in LeaderInputs inputs)
@@ -90,6 +103,7 @@ internal sealed class SharePartitionLeader(int leaderEpoch)
     public void Detach(LockHolder holder)
     {
         _sessions--;
+        _reportsUntilMs = _inputs.NowMs + ReportingMs;
         _state?.ReleaseAll(holder, _inputs.NowMs);
     }
 
@@ -265,7 +279,7 @@ internal sealed class SharePartitionLeader(int leaderEpoch)
     {
         LeaderEffects effects = new() { Dropped = _state?.TakeDropped() };
         DueMs = RecordRange.Never;
-        if (_sessions == 0 && _verifying is null && !_deadLetters.IsRunning && _state is { IsIdle: true })
+        if (_sessions == 0 && _verifying is null && !_deadLetters.IsRunning && _state is { IsIdle: true } && !IsReporting)
         {
             Close(ShareErrors.NotLeader);
         }
@@ -303,7 +317,7 @@ internal sealed class SharePartitionLeader(int leaderEpoch)
             effects.Verifies = true;
         }
 
-        DueMs = state.NextDueMs;
+        DueMs = Math.Min(state.NextDueMs, IsReporting ? _inputs.NowMs + ReportingReviewMs : RecordRange.Never);
         bool isServing = Phase == LeaderPhase.Serving;
         if (state is { NeedsWrite: true, IsWriting: false }
             && (_writes.IsAwaited || (isServing && HasReached(_writes.NotBeforeMs))))
