@@ -25,7 +25,7 @@ public sealed record KafkaClusterOptions
     /// keys. With several brokers, new and internal topics have up to three replicas (<c>default.replication.factor</c>), and from three brokers on
     /// <c>min.insync.replicas</c> is 2. A slow broker stays in its ISRs (<c>barnabas.sick.brokers.bypass.enable</c> false), because tests
     /// share overloaded machines. The state of share groups is kept like the offsets, and their members are assigned partitions without a delay
-    /// (<c>group.share.assignment.interval.ms</c> 0).
+    /// (<c>group.share.assignment.interval.ms</c> 0). The back-off of a failed job begins at 10 ms (<c>barnabas.share.release.backoff.ms</c>).
     /// </summary>
     public IReadOnlyDictionary<string, string> Configuration { get; init; } = ImmutableDictionary<string, string>.Empty;
 

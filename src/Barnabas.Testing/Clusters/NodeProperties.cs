@@ -40,6 +40,7 @@ internal static class NodeProperties
             ["share.coordinator.state.topic.min.isr"] = "1",
             ["group.initial.rebalance.delay.ms"] = "0",
             ["group.share.assignment.interval.ms"] = "0",
+            ["barnabas.share.release.backoff.ms"] = "10",
             ["log.retention.ms"] = "-1",
             ["barnabas.sick.brokers.bypass.enable"] = "false",
         };

@@ -24,7 +24,8 @@ public sealed class ShareBrokerTests
     [Fact]
     public async Task A_closed_connection_releases_its_records_even_during_a_long_poll_and_a_restart_keeps_what_is_settled()
     {
-        await using var broker = await WireProducer.StartBrokerAsync(OneStatePartition);
+        // The clock stands still, so a back-off would never end.
+        await using var broker = await WireProducer.StartBrokerAsync(OneStatePartition, ("barnabas.share.release.backoff.ms", "0"));
         await InitializeAsync(broker.Broker);
         await broker.ProduceAsync(Topic, "a", "b", "c");
         await using (var connection = await broker.ConnectAsync())

@@ -19,9 +19,11 @@ public sealed class JavaOutageTests
     {
         await JavaProgram.RequireAsync("4.3");
 
-        // The consumer sends its heartbeats in real time.
+        // The back-off is that of a server. The consumer sends its heartbeats in real time.
         await using var kafka = await KafkaCluster.StartAsync(
-            ("group.share.session.timeout.ms", "3600000"), ("group.share.max.session.timeout.ms", "3600000"));
+            ("barnabas.share.release.backoff.ms", ""),
+            ("group.share.session.timeout.ms", "3600000"),
+            ("group.share.max.session.timeout.ms", "3600000"));
         await kafka.CreateTopicAsync("jobs");
         await using var producer = kafka.CreateProducer<string?, string>();
         await Task.WhenAll(Enumerable.Range(0, Jobs).Select(job => producer.SendAsync(new("jobs", null, $"job {job}"))));

@@ -1,4 +1,5 @@
 using Barnabas.Client.Administration.Clusters;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Sharing;
 using Barnabas.Protocol.Errors;
@@ -31,6 +32,26 @@ public sealed class QueueTests
         Assert.Contains("jobs-0 has a lag of 1", timeout.Message);
         second.Accept();
         await kafka.QueueDrainedAsync("workers", "jobs", Bound);
+    }
+
+    [Fact]
+    public async Task A_test_waits_for_no_long_back_off_and_services_can_tell()
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await FillAsync(kafka, partitions: 1);
+        await using var worker = kafka.CreateShareConsumer<string?, string>("workers");
+        worker.Subscribe(["jobs"]);
+
+        // A server's back-offs would add up to two minutes.
+        using var bound = new CancellationTokenSource(Bound);
+        await foreach (var (index, delivery) in worker.ReadAllAsync(bound.Token).Take(7).Index())
+        {
+            Assert.Equal(index + 1, delivery.DeliveryCount);
+            delivery.Release();
+        }
+
+        var group = ConfigResource.Group("workers");
+        Assert.Equal("10", (await kafka.Admin.DescribeConfigsAsync([group]))[group].EnsureSuccess().Find("share.release.backoff.ms")?.Value);
     }
 
     [Fact]

@@ -48,7 +48,12 @@ public sealed class ToolsCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var configuration = new Dictionary<string, string>(_settings.ToDictionary()) { ["log.retention.ms"] = "", ["group.share.assignment.interval.ms"] = "" };
+        var configuration = new Dictionary<string, string>(_settings.ToDictionary())
+        {
+            ["log.retention.ms"] = "",
+            ["group.share.assignment.interval.ms"] = "",
+            ["barnabas.share.release.backoff.ms"] = "",
+        };
         if (!_isForManual)
         {
             // Apache Kafka stores this value for a new cluster, and the tools show it.

@@ -46,7 +46,7 @@ internal static class GroupConfiguration
 
     public static IEnumerable<ConfigEntry> Describe(IReadOnlyDictionary<string, string> values, BrokerConfiguration broker)
     {
-        foreach (var definition in ConfigTable.Group.Definitions.Where(key => !key.IsInternal || values.ContainsKey(key.Name)))
+        foreach (var definition in ConfigTable.Group.Definitions.Where(key => IsListed(key, values, broker)))
         {
             bool isSet = values.TryGetValue(definition.Name, out string? text);
             List<ConfigSynonym> synonyms = [];
@@ -83,6 +83,12 @@ internal static class GroupConfiguration
 
         return key.Definition.BrokerKey is { } inherited ? (T)broker.Value(inherited)! : key.Default;
     }
+
+    /// <summary>An internal key is listed only where it is set. Queue services also need a back-off that the broker has set.</summary>
+    private static bool IsListed(ConfigDefinition key, IReadOnlyDictionary<string, string> values, BrokerConfiguration broker) =>
+        !key.IsInternal
+        || values.ContainsKey(key.Name)
+        || (key.Name == GroupConfigs.ShareReleaseBackoffMs.Name && broker.IsSet(SharingConfigs.ShareReleaseBackoffMs));
 
     private static string? OutOfBounds(ConfigDefinition definition, int value, BrokerConfiguration broker)
     {

@@ -99,7 +99,8 @@ internal static class GroupConfigs
             .Doc("Whether a record waits before it is delivered again, and whether the wait doubles each time (KIP-1395).");
 
     public static readonly ConfigKey<int> ShareReleaseBackoffMs =
-        Theme.Int("share.release.backoff.ms", Medium, ClusterWide).Default(2000).AtLeast(0).Internal().ActedOn()
+        Theme.Int("share.release.backoff.ms", Medium, ClusterWide).Default(2000).AtLeast(0)
+            .From(SharingConfigs.ShareReleaseBackoffMs).Internal().ActedOn()
             .Doc("Wait before the second delivery of a record.");
 
     public static readonly ConfigKey<int> ShareReleaseBackoffMaxMs =

@@ -90,6 +90,10 @@ internal static class SharingConfigs
         Theme.Int("group.share.max.delivery.count.limit", Medium).Default(10).Between(5, 25).ActedOn()
             .Doc("Largest share.delivery.count.limit that a group may set.");
 
+    public static readonly ConfigKey<int> ShareReleaseBackoffMs =
+        Theme.Int("barnabas.share.release.backoff.ms", Medium).Default(2000).AtLeast(0).Internal().ActedOn()
+            .Doc("Wait before the second delivery of a record.");
+
     public static readonly ConfigKey<short> GroupShareMaxGroups =
         Theme.Short("group.share.max.groups", Medium).Default(10).Between(1, 100).Only39()
             .Doc("Largest number of share groups, in Kafka 3.9.");
