@@ -14,6 +14,8 @@ BEGIN {
     label["queue-16"] = "16 share consumers"
     label["queue-100"] = "100 share consumers"
     label["groups-1k"] = "1,000 share groups"
+    label["backlog"] = "a queue's backlog"
+    label["backlog-bad"] = "a backlog in which every thousandth job fails"
 }
 
 function title(scenario) { return scenario in label ? label[scenario] : scenario }
@@ -38,9 +40,10 @@ END {
     print "|---|---|---|---|---|"
     for (i = 1; i <= scenario_count; i++) {
         scenario = scenarios[i]
-        unit_of_work = scenario ~ /^(queue|groups)-/ ? "settled record" : "request"
+        unit_of_work = scenario ~ /^(queue-|groups-|backlog)/ ? "settled record" : "request"
         row(title(scenario) " | CPU per " unit_of_work, scenario, "CPU us/request", "us")
         if (is_paced(scenario)) row("| p99 latency", scenario, "p99 us", "us")
+        else if (scenario ~ /^backlog/) row("| settled records a second", scenario, "requests/s", "")
         else if (scenario ~ /^(produce-tiny|connect)$/) row("| requests a second", scenario, "requests/s", "")
         else row("| throughput", scenario, "MB/s", " MB/s")
         if (scenario ~ /^e2e-/) row("| p99.9 latency", scenario, "p99.9 us", "us")

@@ -20,6 +20,7 @@ public enum LoadKind
 
     /// <summary>
     /// Share consumers accept batches that are sent at a fixed rate; latency is from send to arrival, and each settled record counts as a request.
+    /// Or they work off a backlog, and latency is that of a fetch.
     /// </summary>
     Queue,
 

@@ -38,11 +38,17 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
                 await members.JoinAsync(cancellation);
                 break;
             case LoadKind.Queue:
+                await queue.FillAsync(cancellation);
                 await queue.JoinAsync(cancellation);
                 break;
         }
 
-        await MeasureAsync(scenario, members, queue, warmUpTopic, warmUp, cancellation);
+        // A backlog can be worked off only once.
+        if (scenario.Backlog == 0)
+        {
+            await MeasureAsync(scenario, members, queue, warmUpTopic, warmUp, cancellation);
+        }
+
         var cpuBefore = ProcessUse.Cpu(server.ProcessIds);
         var measure = await MeasureAsync(scenario, members, queue, topic, time, cancellation);
         var result = new LoadResult(
@@ -58,6 +64,7 @@ public sealed class LoadRunner(Server server, TimeSpan time, TimeSpan warmUp)
             LoadKind.Produce => new ProduceLoad(server, scenario, topic).RunAsync(span, cancellation),
             LoadKind.Fetch => new FetchLoad(server, scenario, topic).RunAsync(span, cancellation),
             LoadKind.Heartbeat => members.RunAsync(span, cancellation),
+            LoadKind.Queue when scenario.Backlog > 0 => queue.WorkOffAsync(cancellation),
             LoadKind.Queue => queue.RunAsync(span, cancellation),
             LoadKind.Connect => new ConnectLoad(server, scenario).RunAsync(span, cancellation),
             LoadKind.Commit => new CommitLoad(server, scenario, topic).RunAsync(span, cancellation),

@@ -14,6 +14,12 @@ public sealed record LoadScenario(string Name, LoadKind Kind, int Partitions, in
     /// <summary>Among how many share groups the connections of a <see cref="LoadKind.Queue"/> are divided.</summary>
     public int Groups { get; init; } = 1;
 
+    /// <summary>How many records wait when a <see cref="LoadKind.Queue"/> without a rate begins. The run ends when they are done.</summary>
+    public long Backlog { get; init; }
+
+    /// <summary>Of so many records of a <see cref="Backlog"/>, the last is released in each of its deliveries. 0 means none.</summary>
+    public int FailsEvery { get; init; }
+
     public static IReadOnlyList<LoadScenario> All { get; } =
     [
         new("produce-16k", LoadKind.Produce, 4, 4, 5, 16, 1024),
@@ -36,5 +42,7 @@ public sealed record LoadScenario(string Name, LoadKind Kind, int Partitions, in
         new("queue-16", LoadKind.Queue, 1, 16, 1, 10, 100, 400),
         new("queue-100", LoadKind.Queue, 1, 100, 1, 10, 100, 400),
         new("groups-1k", LoadKind.Queue, 1, 1000, 1, 10, 100, 1) { Groups = 1000 },
+        new("backlog", LoadKind.Queue, 1, 4, 1, 100, 100) { Backlog = 5_000_000 },
+        new("backlog-bad", LoadKind.Queue, 1, 4, 1, 100, 100) { Backlog = 5_000_000, FailsEvery = 1000 },
     ];
 }

@@ -4,9 +4,8 @@ using Barnabas.Protocol.Messages;
 namespace Barnabas.LoadGenerator.Load;
 
 /// <summary>
-/// Share groups on a topic of one partition, which gets batches at a fixed rate. The members join once, and fetch until they leave. A run
-/// counts settled records
-/// instead of requests. Owned by the runner.
+/// Share groups on a topic of one partition, which gets batches at a fixed rate or has a backlog. The members join once, and
+/// fetch until they leave. A run counts accepted records instead of requests. Owned by the runner.
 /// </summary>
 internal sealed class QueueLoad(Server server, LoadScenario scenario, string topic) : IDisposable
 {
@@ -25,6 +24,12 @@ internal sealed class QueueLoad(Server server, LoadScenario scenario, string top
     private readonly CancellationTokenSource _leaving = new();
     private Task _heartbeats = Task.CompletedTask;
     private Task[] _loops = [];
+
+    private long Settled => _members.Sum(static member => member.Settled);
+
+    public Task FillAsync(CancellationToken cancellation) => scenario.Backlog == 0
+        ? Task.CompletedTask
+        : new ProduceLoad(server, scenario with { InFlight = 5 }, topic).RunAsync(scenario.Backlog / scenario.Records, cancellation);
 
     public async Task JoinAsync(CancellationToken cancellation)
     {
@@ -49,25 +54,46 @@ internal sealed class QueueLoad(Server server, LoadScenario scenario, string top
             return _members.TrueForAll(static member => member.TopicId != Guid.Empty);
         }, cancellation);
         _heartbeats = BeatAsync(cancellation);
-        _loops = [_heartbeats, .. _members.Select(member => member.ConsumeAsync(_leaving.Token))];
+    }
+
+    /// <summary>Ends when all records of the backlog are accepted, apart from those that always fail.</summary>
+    public async Task<LoadMeasure> WorkOffAsync(CancellationToken cancellation)
+    {
+        long records = scenario.Backlog - (scenario.FailsEvery > 0 ? scenario.Backlog / scenario.FailsEvery : 0);
+        long began = Stopwatch.GetTimestamp();
+        StartConsuming();
+        for (long seen = 0; seen < records; seen = Settled)
+        {
+            await UntilAsync($"Only {seen} of {records} records were settled.", async () =>
+            {
+                await Task.WhenAll(_loops.Where(static loop => loop.IsFaulted));
+                return Settled > seen;
+            }, cancellation);
+            await Task.Delay(LoadCalls.RetryDelay, cancellation);
+        }
+
+        // Failing records still arrive, so the members must stop before their recorders are read.
+        await _leaving.CancelAsync();
+        await Task.WhenAll(_loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var elapsed = Stopwatch.GetElapsedTime(began, _members.Max(static member => member.LastSettled));
+        return new LoadMeasure(records, 0, elapsed, [.. _members.Select(static member => member.Recorder)]);
     }
 
     public async Task<LoadMeasure> RunAsync(TimeSpan time, CancellationToken cancellation)
     {
-        long Settled() => _members.Sum(static member => member.Settled);
-
+        StartConsuming();
         _members.ForEach(static member => member.Recorder = new(expected: 256));
         using var producers = new PacedProducers(scenario, connections: 1);
         using var arrived = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         await producers.ConnectAsync(server, cancellation);
-        (long before, long began) = (Settled(), Stopwatch.GetTimestamp());
+        (long before, long began) = (Settled, Stopwatch.GetTimestamp());
         Task[] responses = producers.CheckResponses(arrived.Token);
         await producers.SendAsync(server, topic, time, cancellation);
         long records = producers.Batches * scenario.Records * scenario.Groups;
         await UntilAsync($"Not all of {records} records were settled.", async () =>
         {
             await Task.WhenAll(_loops.Concat(responses).Where(static loop => loop.IsFaulted));
-            return Settled() - before >= records;
+            return Settled - before >= records;
         }, cancellation);
         await arrived.CancelAsync();
         await Task.WhenAll(responses);
@@ -110,6 +136,14 @@ internal sealed class QueueLoad(Server server, LoadScenario scenario, string top
             {
                 throw new TimeoutException(failure);
             }
+        }
+    }
+
+    private void StartConsuming()
+    {
+        if (_loops.Length == 0)
+        {
+            _loops = [_heartbeats, .. _members.Select(member => member.ConsumeAsync(_leaving.Token))];
         }
     }
 

@@ -1,9 +1,10 @@
+using System.Diagnostics;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 
 namespace Barnabas.LoadGenerator.Load;
 
-/// <summary>A share consumer of partition 0 that accepts every record with its next fetch, as Java's does by default, and has Java's default limits.</summary>
+/// <summary>A share consumer of partition 0 that settles its records with its next fetch, as Java's does by default, and has Java's default limits.</summary>
 internal sealed class QueueMember(LoadScenario scenario, string group, string id) : IDisposable
 {
     private const short FetchVersion = 2;
@@ -12,6 +13,7 @@ internal sealed class QueueMember(LoadScenario scenario, string group, string id
     private const int MaxRecords = 500;
     private const int LongPollMs = 500;
     private const sbyte Accept = 1;
+    private const sbyte Release = 2;
 
     private readonly LoadConnection _connection = new(bufferBytes: 4096);
     private int _epoch;
@@ -22,6 +24,9 @@ internal sealed class QueueMember(LoadScenario scenario, string group, string id
 
     /// <summary>How many accepts the broker has confirmed.</summary>
     public long Settled => Interlocked.Read(ref _settled);
+
+    /// <summary>When the last confirmed accept was sent; its response may be a long poll. Read it after the fetches have ended.</summary>
+    public long LastSettled { get; private set; }
 
     /// <summary>Gets the age of each batch on arrival. Replace it only while no batch is on its way.</summary>
     public LatencyRecorder Recorder { get; set; } = new(expected: 0);
@@ -58,19 +63,49 @@ internal sealed class QueueMember(LoadScenario scenario, string group, string id
         };
         for (; ; request.ShareSessionEpoch++)
         {
+            long began = Stopwatch.GetTimestamp();
             var response = await _connection.AskAsync(request, FetchVersion, cancellation);
             LoadCalls.Check(response.ErrorCode);
             var fetched = response.Responses is [{ Partitions: [var partition] }] ? partition : new();
             LoadCalls.Check(fetched.ErrorCode);
             LoadCalls.Check(fetched.AcknowledgeErrorCode);
-            Interlocked.Add(ref _settled, wanted.AcknowledgementBatches.Sum(static range => range.LastOffset - range.FirstOffset + 1));
-            wanted.AcknowledgementBatches = fetched.AcquiredRecords.ConvertAll(static range =>
-                new ShareFetchRequest.AcknowledgementBatch { FirstOffset = range.FirstOffset, LastOffset = range.LastOffset, AcknowledgeTypes = [Accept] });
-            RecordAges(fetched);
+            CountAccepts(wanted.AcknowledgementBatches, began);
+            wanted.AcknowledgementBatches = [.. fetched.AcquiredRecords.SelectMany(range => Verdicts(range.FirstOffset, range.LastOffset))];
+            if (scenario.Backlog > 0)
+            {
+                Recorder.Record(began);
+            }
+            else
+            {
+                RecordAges(fetched);
+            }
         }
     }
 
     public void Dispose() => _connection.Dispose();
+
+    private static ShareFetchRequest.AcknowledgementBatch Verdict(long first, long last, sbyte type) =>
+        new() { FirstOffset = first, LastOffset = last, AcknowledgeTypes = [type] };
+
+    private IEnumerable<ShareFetchRequest.AcknowledgementBatch> Verdicts(long first, long last)
+    {
+        while (first <= last)
+        {
+            long failing = scenario.FailsEvery > 0 ? first - (first % scenario.FailsEvery) + scenario.FailsEvery - 1 : long.MaxValue;
+            var verdict = first == failing ? Verdict(first, first, Release) : Verdict(first, Math.Min(last, failing - 1), Accept);
+            yield return verdict;
+            first = verdict.LastOffset + 1;
+        }
+    }
+
+    private void CountAccepts(List<ShareFetchRequest.AcknowledgementBatch> confirmed, long sent)
+    {
+        foreach (var range in confirmed.Where(static range => range.AcknowledgeTypes is [Accept]))
+        {
+            LastSettled = sent;
+            Interlocked.Add(ref _settled, range.LastOffset - range.FirstOffset + 1);
+        }
+    }
 
     private void RecordAges(ShareFetchResponse.PartitionData fetched)
     {
