@@ -34,6 +34,7 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     public int MaxPollRecords { get; init; } = 500;
 
     /// <summary><c>auto.offset.reset</c>: earliest, unless the test says otherwise.</summary>
+    /// <remarks>With latest, the mock also commits its first position in each partition, as the real consumer does.</remarks>
     public AutoOffsetReset AutoOffsetReset { get; init; } = AutoOffsetReset.Earliest;
 
     /// <summary>
@@ -178,6 +179,11 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
             {
                 Of(partition).Committed = offset;
                 Of(partition).Stored = null;
+            }
+
+            if (offsets.Count > 0)
+            {
+                CommitFirstPositions();
             }
         });
         return Task.CompletedTask;
@@ -351,7 +357,23 @@ public sealed class MockConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
             records.AddRange(state.Take(max - records.Count));
         }
 
+        if (!EnableAutoOffsetStore && (_subscription is not null || StoredOffsets().Count > 0))
+        {
+            CommitFirstPositions();
+        }
+
         return records;
+    }
+
+    private void CommitFirstPositions()
+    {
+        if (AutoOffsetReset != AutoOffsetReset.Earliest && !AutoOffsetReset.IsNone)
+        {
+            foreach (TopicPartition partition in _assignment)
+            {
+                Of(partition).CommitFirstPosition();
+            }
+        }
     }
 
     private void TakeOver(ImmutableHashSet<TopicPartition> assignment)

@@ -14,7 +14,18 @@ internal sealed class MockPartition<TKey, TValue>
     public long EndOffset { get; set; }
 
     /// <summary>The position; null before the first poll and after the partition was revoked.</summary>
-    public long? Position { get; set; }
+    public long? Position
+    {
+        get;
+        set
+        {
+            field = value;
+            LowestPosition = LowestPosition < value ? LowestPosition : value;
+        }
+    }
+
+    /// <summary>The lowest position since the partition was assigned.</summary>
+    public long? LowestPosition { get; private set; }
 
     public bool IsPaused { get; set; }
 
@@ -45,6 +56,8 @@ internal sealed class MockPartition<TKey, TValue>
     }
 
     public void CommitStored() => Committed = Stored ?? Committed;
+
+    public void CommitFirstPosition() => Committed ??= LowestPosition is { } first ? new OffsetAndMetadata(first) : null;
 
     public void Add(ConsumerRecord<TKey, TValue> record)
     {
