@@ -24,17 +24,17 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
     /// <summary>The number of commits that have succeeded or failed. The poll is woken whenever it grows.</summary>
     public long Finished => Interlocked.Read(ref _finished);
 
-    /// <summary>Queues a commit. With <c>keepsCommitted</c>, it leaves out the partitions in which the group has another offset by then.</summary>
+    /// <summary>Queues a commit. A commit of first positions leaves out the partitions in which the group has another offset by then.</summary>
     /// <returns>Completes when the commit has succeeded or failed; never faults.</returns>
     public Task Begin(
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets,
         Func<MemberIdentity> member,
         Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?> callback,
         bool waitsForTopics = true,
-        bool keepsCommitted = false)
+        bool isFirst = false)
     {
         Begun++;
-        return _last = CommitAfterAsync(_last, offsets, member(), member, callback, waitsForTopics, keepsCommitted, _abandoning.Token);
+        return _last = CommitAfterAsync(_last, offsets, member(), member, callback, waitsForTopics, isFirst, _abandoning.Token);
     }
 
     /// <summary>Whether callbacks are queued.</summary>
@@ -99,7 +99,7 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         Func<MemberIdentity> member,
         Action<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>, KafkaException?> callback,
         bool waitsForTopics,
-        bool keepsCommitted,
+        bool isFirst,
         CancellationToken abandoned)
     {
         await new InlineAwait(before);
@@ -108,12 +108,12 @@ internal sealed class BackgroundCommits(CommittedOffsets committed, ConsumerOpti
         using var either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, abandoned);
         try
         {
-            if (keepsCommitted)
+            if (isFirst)
             {
                 offsets = await WithoutCommittedAsync(offsets, member, either.Token).ConfigureAwait(false);
             }
 
-            await new InlineAwait(committed.CommitAsync(offsets, begun, member, either.Token, waitsForTopics));
+            await new InlineAwait(committed.CommitAsync(offsets, begun, member, either.Token, waitsForTopics, isFirst));
         }
         catch (KafkaException e)
         {

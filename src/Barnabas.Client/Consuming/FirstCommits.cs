@@ -117,7 +117,7 @@ internal sealed class FirstCommits(
         {
             _inFlight.UnionWith(some.Select(static first => first.State));
             var offsets = some.ToDictionary(static first => first.State.Partition, static first => first.Offset);
-            _ = commits.Begin(offsets, member, (_, failure) => OnEnded(some, failure), waitsForTopics: false, keepsCommitted: true);
+            _ = commits.Begin(offsets, member, (_, failure) => OnEnded(some, failure), waitsForTopics: false, isFirst: true);
         }
     }
 
@@ -158,8 +158,7 @@ internal sealed class FirstCommits(
 
         _refusal = new KafkaException(
             failure.Code,
-            $"Group {options.GroupId} cannot record where it starts, so the partition is not read yet. {failure.Message} "
-            + "To read without commits, set auto.offset.reset and enable.auto.commit=false.",
+            $"Group {options.GroupId} cannot record where it starts, so the partition is not read yet. {failure.Message}",
             failure);
     }
 

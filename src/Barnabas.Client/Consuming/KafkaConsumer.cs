@@ -74,7 +74,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
         var backoff = new Backoff(options.RetryBackoffMs, options.RetryBackoffMaxMs, new Random(random.Next()));
         var finder = new OffsetFinder(_cluster, options, backoff);
         _offsets = new(options, finder, _wakeups, wanted);
-        _committed = new(_cluster, options, backoff, _metrics.Pushed.CommitLatency);
+        _committed = new(_cluster, options, backoff, _metrics.Pushed.CommitLatency, resets.NoteOf);
         _commits = new(_committed, options, _poll, interceptors.OnCommit);
         _stored = new(_assignment, options);
         _firstCommits = new(options, _assignment, _commits, () => Member, _logger) { IsWanted = hasOwnPolicy };
@@ -100,7 +100,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     public IReadOnlySet<string> Subscription => _group.Topics;
 
     /// <inheritdoc/>
-    public ConsumerGroupMetadata GroupMetadata => _group.Metadata;
+    public ConsumerGroupMetadata GroupMetadata => _group.Metadata with { NoteOf = _committed.NoteOf };
 
     /// <summary>For a hosted consumer's health check, which reads the metadata.</summary>
     internal ClusterClient Cluster => _cluster;
@@ -209,7 +209,8 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation = default)
     {
         using ConcurrentUseGuard.Use use = Enter();
-        return await _wakeups.RunAsync(bound => _committed.FetchAsync(partitions, () => Member, bound), cancellation).ConfigureAwait(false);
+        var found = await _wakeups.RunAsync(bound => _committed.FetchAsync(partitions, () => Member, bound), cancellation).ConfigureAwait(false);
+        return found.ToDictionary(static pair => pair.Key, static pair => CommitNote.Hide(pair.Value));
     }
 
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Barnabas.Broker.Background;
 using Barnabas.Broker.Partitions;
@@ -12,13 +13,23 @@ using PartitionOffsets = Barnabas.Coordination.Groups.Offsets.PartitionOffsets;
 namespace Barnabas.Broker.Groups;
 
 /// <summary>
-/// Asks the partitions' leaders what <see cref="RecordedStarts"/> needs to know. It does so only when a member looks for its
-/// offsets or leaves, so an idle partition costs nothing. After a failure, the client's reset policy applies. Thread-safe.
+/// Asks the partitions' leaders what <see cref="RecordedStarts"/> needs to know. After a failure, the client's reset policy applies.
+/// Thread-safe.
 /// </summary>
+/// <remarks>
+/// A group that gets records and never commits relies on its reset policy. Its starts are withdrawn, because it would
+/// otherwise read all those records again after every restart or rebalance.
+/// </remarks>
 internal sealed class EmptyPartitions(GroupCoordinator groups, EndOffsets endOffsets, PartitionTable partitions, NodeTasks tasks)
 {
+    /// <summary>How long a group may take for its first commit. By default, Kafka's clients have that long for one poll's records.</summary>
+    public static readonly TimeSpan ReviewInterval = TimeSpan.FromMinutes(5);
+
     /// <summary>A leader that hangs delays a member's request for no longer than this. The work then goes on in the background.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The groups that had records but no commit at the last review.</summary>
+    private volatile HashSet<string> _overdue = [];
 
     /// <summary>Records the starts of the empty partitions for which a fetch has found no offset. The response stays as it is.</summary>
     public Task OnFetchedAsync(RequestContext context, OffsetFetchResponseGroup fetched)
@@ -37,11 +48,48 @@ internal sealed class EmptyPartitions(GroupCoordinator groups, EndOffsets endOff
             : Task.CompletedTask;
     }
 
-    /// <summary>
-    /// Withdraws the starts of a group that has had records, but has committed nothing when a member leaves. Such a group
-    /// relies on its reset policy, and would otherwise read all those records again after every restart.
-    /// </summary>
-    public Task OnLeftAsync(string group) => RunAsync("withdrawing the starts of a group without commits", () => WithdrawAsync(group));
+    /// <summary>Withdraws the starts of a group whose last member has left without committing the records that it got.</summary>
+    public Task OnLeftAsync(string group) => RunAsync("withdrawing the starts of a group without commits", async () =>
+    {
+        if (await HasUncommittedRecordsAsync(group, isEmpty: true).ConfigureAwait(false))
+        {
+            await WithdrawAsync(group).ConfigureAwait(false);
+        }
+    });
+
+    /// <summary>Withdraws the starts of the running groups that have had records since the last review, and still have no commit.</summary>
+    public async Task ReviewAsync()
+    {
+        ConcurrentQueue<string> running = [];
+        await groups.SampleAsync(Collect, ReviewInterval / 10, tasks.Time).ConfigureAwait(false);
+        HashSet<string> overdue = [];
+        foreach (string group in running.Order(StringComparer.Ordinal))
+        {
+            if (!await HasUncommittedRecordsAsync(group, isEmpty: false).ConfigureAwait(false))
+            {
+                continue;
+            }
+
+            if (_overdue.Contains(group))
+            {
+                await WithdrawAsync(group).ConfigureAwait(false);
+            }
+            else
+            {
+                overdue.Add(group);
+            }
+        }
+
+        _overdue = overdue;
+
+        void Collect(GroupShard shard, Decision decision)
+        {
+            foreach (string group in shard.Offsets.Starts.RunningWithoutCommits())
+            {
+                running.Enqueue(group);
+            }
+        }
+    }
 
     private async Task RunAsync(string name, Func<Task> work) =>
         await tasks.RunAsync(name, work).WaitAsync(MaxWait, tasks.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -64,11 +112,20 @@ internal sealed class EmptyPartitions(GroupCoordinator groups, EndOffsets endOff
         }
     }
 
+    /// <summary>Whether a group that is empty, or one that is not, has no commit although records follow one of its starts.</summary>
+    private async Task<bool> HasUncommittedRecordsAsync(string group, bool isEmpty)
+    {
+        List<PartitionStart> starts = await AskAsync<List<PartitionStart>>(
+            group,
+            (shard, _) => shard.Groups.Find(group)?.IsEmpty == isEmpty ? shard.Offsets.Starts.OfGroupWithoutCommits(group) : [])
+            .ConfigureAwait(false) ?? [];
+        BoundsTable logs = await BoundsOfAsync(starts.Select(static start => (start.Topic, start.Partition))).ConfigureAwait(false);
+        return starts.Exists(start => BoundsTable.BoundsIn(logs.Of(start.Topic), start.Partition).End > start.Offset);
+    }
+
     private async Task WithdrawAsync(string group)
     {
-        var starts = await AskAsync(group, (shard, _) => shard.Offsets.Starts.OfGroupWithoutCommits(group)).ConfigureAwait(false) ?? [];
-        BoundsTable logs = await BoundsOfAsync(starts.Select(static start => (start.Topic, start.Partition))).ConfigureAwait(false);
-        bool hasMore = starts.Exists(start => BoundsTable.BoundsIn(logs.Of(start.Topic), start.Partition).End > start.Offset);
+        bool hasMore = true;
         while (hasMore)
         {
             var isDone = await AskAsync(group, (shard, decision) => new StrongBox<bool>(shard.Offsets.Starts.TryWithdraw(decision, group)))

@@ -64,6 +64,17 @@ internal sealed class GroupsPart : BackgroundPart
         new ConsumerGroupDescribeHandler(Coordinator),
     ];
 
+    public override Task StartAsync(CancellationToken cancellation)
+    {
+        const string Review = "reviewing the starts of groups without commits";
+        if (_node.Configuration.IsBroker)
+        {
+            Tasks.Every(Review, EmptyPartitions.ReviewInterval, () => Tasks.Start(Review, _empty.ReviewAsync));
+        }
+
+        return Task.CompletedTask;
+    }
+
     public override void DeclareMetrics(Instruments instruments)
     {
         if (_node.Configuration.IsBroker)

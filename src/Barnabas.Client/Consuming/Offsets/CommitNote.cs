@@ -4,7 +4,7 @@ using System.Globalization;
 namespace Barnabas.Client.Consuming.Offsets;
 
 /// <summary>
-/// What a hosted consumer tells its successors and <c>barnabas why</c> in the metadata of an offset, which any broker stores:
+/// What a consumer tells its successors and <c>barnabas why</c> in the metadata of an offset, which any broker stores:
 /// <c>barnabas old=3 topics=81273@1760000000000 skipped.expired=17@1760000300000</c>. Other releases read it, so the
 /// format must not change, and unknown words are ignored. Immutable.
 /// </summary>
@@ -43,6 +43,10 @@ internal sealed record CommitNote
 
         return note;
     }
+
+    /// <summary>Removes the note of a consumer that is not hosted. Its application expects the empty metadata that it committed.</summary>
+    public static OffsetAndMetadata Hide(OffsetAndMetadata offset) =>
+        Parse(offset.Metadata) is { OldPartitions: not null, Subscription: null, Skips.Count: 0 } ? offset with { Metadata = "" } : offset;
 
     public CommitNote WithSkip(string reason, long count, long timeMs) =>
         this with { Skips = Skips.SetItem(reason, (Skips.GetValueOrDefault(reason).Count + count, timeMs)) };

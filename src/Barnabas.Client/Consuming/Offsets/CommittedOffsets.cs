@@ -6,6 +6,7 @@ using Barnabas.Network.Brokers;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Client.Consuming.Offsets;
 
@@ -13,19 +14,27 @@ namespace Barnabas.Client.Consuming.Offsets;
 /// Commits a group's offsets to its coordinator, and fetches them. If the coordinator moves, is loading or cannot be reached, tries again until the token is
 /// cancelled. Thread-safe.
 /// </summary>
-internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions options, Backoff backoff, PushedMetrics.Samples commitLatency)
+internal sealed class CommittedOffsets(
+    ClusterClient cluster, ConsumerOptions options, Backoff backoff, PushedMetrics.Samples commitLatency, Func<string, string> noteOf)
 {
     /// <summary>Later versions identify topics by id, which only the offsets of assigned partitions have.</summary>
     private const short LastVersionWithNames = 9;
 
+    private const short FirstCommitWithTags = 8;
     private const short FirstFetchOfAll = 2;
     private const short FirstFetchOfStable = 7;
     private const short FirstFetchVersionWithGroups = 8;
+
+    /// <summary>Set once the coordinator has found a note too large.</summary>
+    private volatile bool _omitsNotes;
 
     private string GroupId => options.GroupId ?? throw new InvalidOperationException("group.id is not set, and offsets can only be committed for a group.");
 
     /// <exception cref="InvalidOperationException"><c>group.id</c> is not set.</exception>
     public void RequireGroup() => _ = GroupId;
+
+    /// <summary>The metadata for those offsets in a topic that have none of the application's.</summary>
+    public string NoteOf(string topic) => _omitsNotes ? "" : noteOf(topic);
 
     /// <summary>Commits offsets; completes when the coordinator has stored all of them.</summary>
     /// <param name="offsets">The offsets by partition.</param>
@@ -33,6 +42,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
     /// <param name="member">Returns its current identity.</param>
     /// <param name="cancellation">Cancels the retries.</param>
     /// <param name="waitsForTopics">Whether to retry while the coordinator does not know a topic, which may be new or deleted.</param>
+    /// <param name="isFirst">Asks the coordinator to keep any offset that a client has committed. Apache Kafka ignores that.</param>
     /// <exception cref="CommitFailedException">The consumer was removed from the group, or the group has rebalanced in the meantime.</exception>
     /// <exception cref="KafkaException">The coordinator refused an offset.</exception>
     public async Task CommitAsync(
@@ -40,7 +50,8 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
         MemberIdentity begun,
         Func<MemberIdentity> member,
         CancellationToken cancellation,
-        bool waitsForTopics = true)
+        bool waitsForTopics = true,
+        bool isFirst = false)
     {
         if (offsets.Count == 0)
         {
@@ -61,7 +72,7 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
                 OffsetCommitRequest request = Request(offsets, current);
                 long start = options.Time.GetTimestamp();
                 using var answer = await new InlineAwait<BrokerAnswer<OffsetCommitResponse>>(cluster.AskAsync(
-                    node, ApiKey.OffsetCommit, version => ForVersion(request, version), cancellation, lastVersion, isCoordination: true));
+                    node, ApiKey.OffsetCommit, version => ForVersion(request, version, isFirst), cancellation, lastVersion, isCoordination: true));
                 commitLatency.Record(options.Time.GetElapsedTime(start).TotalMilliseconds);
                 var refused = Refusals(request, answer.Response)
                     .OrderBy(static a => a.partition.ErrorCode == ErrorCode.UnknownTopicOrPartition)
@@ -77,6 +88,13 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
                     // This error is sorted last, so the offsets of all known topics are stored.
                     unknown = refused.Name;
                     return (ErrorCode.None, true);
+                }
+
+                if (error == ErrorCode.OffsetMetadataTooLarge && NoteOf(refused.Name).Length > 0
+                    && offsets.GetValueOrDefault(new TopicPartition(refused.Name, refused.partition.PartitionIndex))?.Metadata is "")
+                {
+                    _omitsNotes = true;
+                    return (error, false);
                 }
 
                 if (error == ErrorCode.UnknownTopicId)
@@ -144,19 +162,26 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
         GenerationIdOrMemberEpoch = member.Epoch,
         MemberId = member.MemberId,
         GroupInstanceId = member.InstanceId,
-        Topics = [.. offsets.GroupBy(TopicOf).Select(static topic => new OffsetCommitRequest.OffsetCommitRequestTopic
+        Topics = [.. offsets.GroupBy(TopicOf).Select(RequestOfTopic)],
+    };
+
+    private OffsetCommitRequest.OffsetCommitRequestTopic RequestOfTopic(
+        IGrouping<(string Topic, Guid TopicId), KeyValuePair<TopicPartition, OffsetAndMetadata>> topic)
+    {
+        string note = NoteOf(topic.Key.Topic);
+        return new()
         {
             Name = topic.Key.Topic,
             TopicId = topic.Key.TopicId,
-            Partitions = [.. topic.Select(static pair => new OffsetCommitRequest.OffsetCommitRequestPartition
+            Partitions = [.. topic.Select(pair => new OffsetCommitRequest.OffsetCommitRequestPartition
             {
                 PartitionIndex = pair.Key.Partition,
                 CommittedOffset = pair.Value.Offset,
                 CommittedLeaderEpoch = pair.Value.LeaderEpoch ?? -1,
-                CommittedMetadata = pair.Value.Metadata,
+                CommittedMetadata = pair.Value.Metadata is "" ? note : pair.Value.Metadata,
             })],
-        })],
-    };
+        };
+    }
 
     /// <summary>The committed offsets. Partitions that have none are left out.</summary>
     /// <remarks>Null asks for all offsets of the group, and does not wait for open transactions.</remarks>
@@ -171,13 +196,16 @@ internal sealed class CommittedOffsets(ClusterClient cluster, ConsumerOptions op
             },
             cancellation);
 
-    private static OffsetCommitRequest ForVersion(OffsetCommitRequest request, short version)
+    private static OffsetCommitRequest ForVersion(OffsetCommitRequest request, short version, bool isFirst)
     {
         if (version < 7 && request.GroupInstanceId is not null)
         {
             throw new KafkaException(ErrorCode.UnsupportedVersion, "The broker does not support static members (group.instance.id).");
         }
 
+        request.UnknownTaggedFields = isFirst && version >= FirstCommitWithTags
+            ? [new RawTaggedField(ExtensionTags.RecordedStart, ReadOnlyMemory<byte>.Empty)]
+            : null;
         return request;
     }
 

@@ -19,7 +19,10 @@ internal class ResetPolicy(AutoOffsetReset? chosen)
     private volatile bool _knowsAllTopics;
 
     /// <summary>The number of partitions that each topic had at first, according to the notes in the group's offsets.</summary>
-    private volatile Dictionary<string, int> _ofGroup = [];
+    private readonly ConcurrentDictionary<string, int> _ofGroup = [];
+
+    /// <summary>The topics in which this policy has looked for the group's notes, so that its own note replaces no older one.</summary>
+    private readonly ConcurrentDictionary<string, bool> _noted = [];
     private volatile ClusterView _view = ClusterView.Empty;
 
     /// <summary>Where reading starts in a partition that is older than the subscription, and has no offset.</summary>
@@ -43,13 +46,41 @@ internal class ResetPolicy(AutoOffsetReset? chosen)
 
     /// <summary>Receives the offsets of newly assigned partitions. Returns whether the policy needs all offsets of the group.</summary>
     public virtual bool OnCommitted(
-        IReadOnlyCollection<TopicPartition> partitions, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets) => false;
+        IReadOnlyCollection<TopicPartition> partitions, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
+    {
+        if (chosen is not null)
+        {
+            return false;
+        }
 
-    /// <summary>Only hosted consumers note how many partitions a topic had.</summary>
-    public virtual void OnGroupOffsets(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets) =>
-        _ofGroup = offsets.GroupBy(static pair => pair.Key.Topic).ToDictionary(
-            static topic => topic.Key,
-            static topic => topic.Min(static pair => CommitNote.Parse(pair.Value.Metadata).OldPartitions) ?? int.MaxValue);
+        OnGroupOffsets(offsets);
+        foreach (TopicPartition partition in partitions)
+        {
+            _noted.TryAdd(partition.Topic, true);
+        }
+
+        return partitions.Any(partition => partition.Partition > 0 && !offsets.ContainsKey(partition));
+    }
+
+    /// <summary>Only notes count. Which partitions have offsets says nothing, because many clients commit only where they had records.</summary>
+    public virtual void OnGroupOffsets(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
+    {
+        foreach (var (partition, offset) in offsets)
+        {
+            if (CommitNote.Parse(offset.Metadata).OldPartitions is { } count)
+            {
+                _ofGroup.AddOrUpdate(partition.Topic, count, (_, known) => Math.Min(known, count));
+            }
+        }
+    }
+
+    /// <summary>
+    /// The metadata for an offset that has none of the application's; empty if there is nothing to note. It tells the group's
+    /// next member which partitions have been added since, which Apache Kafka's coordinator does not record.
+    /// </summary>
+    public string NoteOf(string topic) => _noted.ContainsKey(topic) && OldPartitionsOf(topic) is < int.MaxValue and var count
+        ? new CommitNote { OldPartitions = count }.ToString()
+        : "";
 
     protected void Remember(IEnumerable<TopicView> described, bool areAll)
     {

@@ -189,16 +189,16 @@ internal sealed class TransactionManager
             GenerationId = group.GenerationId,
             MemberId = group.MemberId,
             GroupInstanceId = group.GroupInstanceId,
-            Topics = [.. topics.Select(static topic => new TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic
+            Topics = [.. topics.Select(topic => new TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic
             {
                 Name = topic.Key.Name,
                 TopicId = topic.Key.Id,
-                Partitions = [.. topic.Select(static offset => new TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition
+                Partitions = [.. topic.Select(offset => new TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition
                 {
                     PartitionIndex = offset.Key.Partition,
                     CommittedOffset = offset.Value.Offset,
                     CommittedLeaderEpoch = offset.Value.LeaderEpoch ?? -1,
-                    CommittedMetadata = offset.Value.Metadata,
+                    CommittedMetadata = offset.Value.Metadata is "" ? group.NoteOf?.Invoke(offset.Key.Topic) ?? "" : offset.Value.Metadata,
                 })],
             })],
         };

@@ -277,16 +277,18 @@ internal sealed class GroupOffsets
         response.Partitions.Capacity = topic.Partitions.Count;
         var topicId = TopicId(topic, decision.Topics);
         int knownPartitions = Added.KnownPartitions(request.GroupId, topic.Name, topicId, decision.Topics);
+        bool isFirst = RecordedStarts.IsFirstCommit(request);
         foreach (var partition in topic.Partitions)
         {
+            var key = new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex);
             var error = refusal == ErrorCode.None && IsTooLarge(partition.CommittedMetadata) ? ErrorCode.OffsetMetadataTooLarge : refusal;
             response.Partitions.Add(new OffsetCommitResponse.OffsetCommitResponsePartition { PartitionIndex = partition.PartitionIndex, ErrorCode = error });
-            if (error != ErrorCode.None)
+            if (error != ErrorCode.None || (isFirst && Starts.HasCommit(key, topicId)))
             {
                 continue;
             }
 
-            decision.Append(OffsetRecords.Commit(new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex), new CommittedOffset
+            decision.Append(OffsetRecords.Commit(key, new CommittedOffset
             {
                 Offset = partition.CommittedOffset,
                 LeaderEpoch = partition.CommittedLeaderEpoch,

@@ -1,6 +1,8 @@
 using System.Text;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.History;
+using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Groups.Offsets;
 
@@ -14,9 +16,21 @@ internal sealed class RecordedStarts(GroupTable groups, OffsetTable committed, P
     /// <summary>An upper bound for an offset record's bytes apart from its strings.</summary>
     private const int RecordOverheadBytes = 88;
 
+    /// <summary>Kafka's console consumer invents such a group for each run. Offsets would keep it listed, with a growing lag.</summary>
+    private const string ThrowawayPrefix = "console-consumer-";
+
+    /// <summary>Whether a request has a member's first positions. It may arrive late, so it must not replace a commit.</summary>
+    public static bool IsFirstCommit(OffsetCommitRequest request) =>
+        request.UnknownTaggedFields?.Exists(static field => field.Tag == ExtensionTags.RecordedStart) == true;
+
+    /// <summary>Whether a client has committed in a partition, also in a transaction that is still open.</summary>
+    public bool HasCommit(in OffsetKey key, Guid topicId) => pending.Contains(key) || OffsetOf(key, topicId) is { IsRecordedStart: false };
+
     /// <summary>The topics in which the group's members are expected to commit.</summary>
     public HashSet<string> TopicsOf(string groupId) =>
-        groups.Find(groupId) is { IsEmpty: false } group ? [.. group.TopicsToCommit.Where(GroupPosition.ExpectsCommits)] : [];
+        groups.Find(groupId) is { IsEmpty: false } group && !groupId.StartsWith(ThrowawayPrefix, StringComparison.Ordinal)
+            ? [.. group.TopicsToCommit.Where(GroupPosition.ExpectsCommits)]
+            : [];
 
     /// <summary>Appends the starts of subscribed partitions that have no offset, not even in an open transaction.</summary>
     /// <returns>How many of the starts are done. The others did not fit into the batch.</returns>
@@ -28,7 +42,8 @@ internal sealed class RecordedStarts(GroupTable groups, OffsetTable committed, P
         {
             var (topic, topicId, partition, offset) = starts[i];
             var key = new OffsetKey(groupId, topic, partition);
-            if (!subscribed.Contains(topic) || decision.Topics.Find(topic)?.Id != topicId || HasOffset(key, topicId))
+            bool hasOffset = pending.Contains(key) || OffsetOf(key, topicId) is not null;
+            if (hasOffset || !subscribed.Contains(topic) || decision.Topics.Find(topic)?.Id != topicId)
             {
                 continue;
             }
@@ -55,18 +70,21 @@ internal sealed class RecordedStarts(GroupTable groups, OffsetTable committed, P
         return starts.Length;
     }
 
+    /// <summary>The groups that have members and starts, but no commit.</summary>
+    public IEnumerable<string> RunningWithoutCommits() =>
+        committed.Groups.Where(id => groups.Find(id) is { IsEmpty: false } && !HasCommits(id));
+
     /// <summary>The starts of a group in which no client has committed; none for any other group.</summary>
     public List<PartitionStart> OfGroupWithoutCommits(string groupId)
     {
-        var topics = committed.Of(groupId);
-        if (pending.ContainsGroup(groupId) || topics.Values.Any(static offsets => offsets.Any(static offset => !offset.IsRecordedStart)))
+        if (HasCommits(groupId))
         {
             return [];
         }
 
         return
         [
-            .. from topic in topics
+            .. from topic in committed.Of(groupId)
                from index in Enumerable.Range(0, topic.Value.Count)
                let offset = topic.Value[index]
                select new PartitionStart(topic.Key, offset.TopicId, topic.Value.Partitions[index], offset.Offset),
@@ -81,6 +99,9 @@ internal sealed class RecordedStarts(GroupTable groups, OffsetTable committed, P
         return Enumerable.Reverse(OfGroupWithoutCommits(groupId)).All(start => batch.TryAppend(new OffsetKey(groupId, start.Topic, start.Partition)));
     }
 
-    private bool HasOffset(in OffsetKey key, Guid topicId) =>
-        pending.Contains(key) || (committed.TryGet(key, out var offset) && offset.IsOf(topicId) && !deleted.Owns(key.Topic, offset));
+    private bool HasCommits(string groupId) => pending.ContainsGroup(groupId)
+        || committed.Of(groupId).Values.Any(static offsets => offsets.Any(static offset => !offset.IsRecordedStart));
+
+    private CommittedOffset? OffsetOf(in OffsetKey key, Guid topicId) =>
+        committed.TryGet(key, out var offset) && offset.IsOf(topicId) && !deleted.Owns(key.Topic, offset) ? offset : null;
 }

@@ -3,6 +3,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 using Barnabas.Testing.Fakes;
 
 namespace Barnabas.Client.Tests.Consuming.Scripted;
@@ -51,6 +52,42 @@ public sealed class FirstCommitTests : ScriptedConsumers
         var second = await StartAsync(options, expectsRecords: true);
         Assert.Equal(["new", "new", "new"], await ReadAsync(second, 3));
         await Time.RunAsync(second.CloseAsync(Bound));
+    }
+
+    /// <summary>The fake coordinator, like Apache Kafka's, records nothing in an added partition.</summary>
+    [Fact]
+    public async Task A_partition_that_is_added_while_the_group_is_stopped_starts_at_its_beginning()
+    {
+        var first = await StartAsync(Unset());
+        WriteToAll("first");
+        await ReadAsync(first, 3);
+        await Time.RunAsync(first.CommitAsync(Token));
+        Assert.All((await Time.RunAsync(first.CommittedAsync(All, Token))).Values, static offset => Assert.Equal("", offset.Metadata));
+        await Time.RunAsync(first.CloseAsync(Bound));
+
+        // The fake cannot add a partition, but it keeps the offsets of a topic that is replaced.
+        Cluster.RemoveTopic(Topic);
+        Cluster.AddTopic(Topic, All.Length + 1);
+        Write(Cluster.Partition(Topic, All.Length), "added");
+        await using var second = new KafkaConsumer<string?, string?>(Unset());
+        second.Assign([new(Topic, All.Length)]);
+
+        Assert.Equal(["added"], await ReadAsync(second, 1));
+    }
+
+    [Fact]
+    public async Task A_coordinator_that_allows_no_metadata_gets_the_commits_without_notes()
+    {
+        Cluster.On<OffsetCommitRequest>(request => request.Topics[0].Partitions[0].CommittedMetadata is ""
+            ? FakeReply.Default
+            : Refuse(ErrorCode.OffsetMetadataTooLarge, Topic));
+        var consumer = await StartAsync(Unset());
+        WriteToAll("new");
+
+        await ReadAsync(consumer, 3);
+
+        Assert.Equal([2, 2, 2], Committed);
+        await Time.RunAsync(consumer.CloseAsync(Bound));
     }
 
     [Theory]
@@ -110,6 +147,9 @@ public sealed class FirstCommitTests : ScriptedConsumers
         await ReadAsync(consumer, 6);
 
         Assert.Equal([0, 2, 0], Committed);
+        Assert.All(
+            Cluster.Received<OffsetCommitRequest>(),
+            static request => Assert.Equal(ExtensionTags.RecordedStart, Assert.Single(request.UnknownTaggedFields!).Tag));
         await Time.RunAsync(consumer.CloseAsync(Bound));
     }
 
@@ -145,8 +185,10 @@ public sealed class FirstCommitTests : ScriptedConsumers
         await Time.RunAsync(consumer.CloseAsync(Bound));
     }
 
-    private static FakeReply Refuse(ErrorCode error) =>
-        FakeReply.Answer(new OffsetCommitResponse { Topics = [new() { Name = "t", Partitions = [new() { ErrorCode = error }] }] });
+    private FakeReply Refuse(ErrorCode error, string topic = "t") => FakeReply.Answer(new OffsetCommitResponse
+    {
+        Topics = [new() { Name = topic, TopicId = Cluster.FindTopic(topic)!.Id, Partitions = [new() { ErrorCode = error }] }],
+    });
 
     private ConsumerOptions Unset() => Options("g") with { AutoOffsetReset = new ConsumerOptions().AutoOffsetReset, MetadataMaxAgeMs = 1000 };
 

@@ -1,4 +1,6 @@
 using Barnabas.Coordination.Groups.Offsets;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Coordination.Tests.Groups.Offsets;
 
@@ -28,6 +30,29 @@ public sealed class RecordedStartsTests
 
         Assert.Equal([(Topic, 0, 5), (Topic, 2, 7)], _bench.FetchAll(Group));
         _bench.CheckReplay(OffsetBench.Describe);
+    }
+
+    [Fact]
+    public void A_late_first_commit_replaces_a_start_but_no_commit()
+    {
+        Record(Topic, 3);
+        _bench.Commit(Group, Topic, (0, 20));
+        _bench.CommitInTransaction(producerId: 1, Group, Topic, partition: 1, offset: 21);
+        var first = OffsetBench.CommitOf(Group, Topic, (0, 8), (1, 8), (2, 8), (3, 8));
+        first.UnknownTaggedFields = [new RawTaggedField(ExtensionTags.RecordedStart, ReadOnlyMemory<byte>.Empty)];
+
+        var response = _bench.Commit(first);
+
+        Assert.All(response.Topics[0].Partitions, static partition => Assert.Equal(ErrorCode.None, partition.ErrorCode));
+        Assert.Equal([(Topic, 0, 20), (Topic, 1, 7), (Topic, 2, 8), (Topic, 3, 8)], _bench.FetchAll(Group));
+    }
+
+    [Fact]
+    public void The_invented_group_of_a_console_consumer_gets_no_starts()
+    {
+        _bench.AddGroup("console-consumer-4711").Subscribed.Add(Topic);
+
+        Assert.Empty(_bench.Shard.Offsets.Starts.TopicsOf("console-consumer-4711"));
     }
 
     [Fact]
