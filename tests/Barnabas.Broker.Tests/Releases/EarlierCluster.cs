@@ -42,7 +42,7 @@ internal sealed class EarlierCluster : IAsyncDisposable
 
     public string UserAddress { get; } = $"{Host}:{FirstUserPort + 1}";
 
-    private IEnumerable<KafkaBroker> Nodes => _starts.Where(static start => start.IsCompletedSuccessfully).Select(static start => start.Result);
+    public IEnumerable<KafkaBroker> Nodes => _starts.Where(static start => start.IsCompletedSuccessfully).Select(static start => start.Result);
 
     /// <summary>Completes when all replicas of all partitions are in sync.</summary>
     public async Task StartAsync()

@@ -9,6 +9,7 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Security;
+using Barnabas.Metadata.Control.Configs;
 using Barnabas.Network.Serving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Records;
@@ -32,12 +33,21 @@ public sealed class EarlierClusterTests
     {
         await using var cluster = new EarlierCluster(archive);
         await cluster.StartAsync();
+        await AwaitRemovalOfStoredMinimumAsync(cluster);
         await CheckAsync(cluster);
 
         // Whatever this start wrote, the next one reads.
         await cluster.StopAsync();
         await cluster.StartAsync();
         await CheckAsync(cluster);
+    }
+
+    /// <summary>The one setting that must not stay is the minimum of 1 that releases up to 0.9.0 have stored by themselves.</summary>
+    private static Task AwaitRemovalOfStoredMinimumAsync(EarlierCluster cluster)
+    {
+        cluster.Facts["settings of brokers"]!.AsArray()
+            .RemoveAll(static line => $"{line}".StartsWith("min.insync.replicas=1 ", StringComparison.Ordinal));
+        return Wait.UntilAsync(() => Task.FromResult(!cluster.Nodes.Any(static node => StoredMinimum.IsDoubtful(node.Image))));
     }
 
     private static async Task CheckAsync(EarlierCluster cluster)
