@@ -21,6 +21,8 @@ internal sealed record SchemaLedger(Guid TopicId, int Floor, int Ceiling)
     /// <summary>Has the id of the topic for as long as that topic has a schema.</summary>
     public const string GuardKey = "barnabas.schema.registry.guard";
 
+    private const string PolicyKey = "cleanup.policy";
+
     /// <summary>Ids are recorded in blocks, so that few registrations wait for the controller.</summary>
     private const int BlockSize = 1000;
 
@@ -56,18 +58,27 @@ internal sealed record SchemaLedger(Guid TopicId, int Floor, int Ceiling)
         return Array.FindAll(wanted, setting => setting.Value != Setting(image, setting.Key));
     }
 
-    /// <summary>A mirror or a restore may delete the topic that it holds, because it brings the schemas back.</summary>
-    public static ApiError CheckDeletion(MetadataImage image, TopicImage topic)
-    {
-        bool isGuarded = topic.Name == TopicName.Schemas && Setting(image, GuardKey) == KafkaUuid.ToText(topic.Id);
-        return !isGuarded || IsHeld(image) ? ApiError.None : new ApiError(
-            ErrorCode.PolicyViolation,
-            $"{TopicName.Schemas} holds the schema registry, without which records that name a schema cannot be decoded. "
-            + $"To delete it anyway, first run: barnabas configs --alter --broker-defaults --delete-config {GuardKey}");
-    }
+    public static ApiError CheckDeletion(MetadataImage image, TopicImage topic) =>
+        IsGuarded(image, topic) ? Refusal("delete it") : ApiError.None;
+
+    /// <summary>Under another cleanup policy the schemas would expire. A tool that replaces all settings may drop it unawares.</summary>
+    public static ApiError CheckSettings(
+        MetadataImage image, TopicImage topic, IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> after) =>
+        IsGuarded(image, topic) && IsCompacted(before) && !IsCompacted(after) ? Refusal($"change its {PolicyKey}") : ApiError.None;
 
     /// <summary>Whether a mirror or a restore holds the topic.</summary>
     public static bool IsHeld(MetadataImage image) => MirrorSetting.Of(image.Configurations.OfTopic(TopicName.Schemas)) is not null;
+
+    /// <summary>A mirror or a restore may delete the topic that it holds, because it brings the schemas back.</summary>
+    private static bool IsGuarded(MetadataImage image, TopicImage topic) =>
+        topic.Name == TopicName.Schemas && Setting(image, GuardKey) == KafkaUuid.ToText(topic.Id) && !IsHeld(image);
+
+    private static bool IsCompacted(IReadOnlyDictionary<string, string> settings) => settings.GetValueOrDefault(PolicyKey) == "compact";
+
+    private static ApiError Refusal(string action) => new(
+        ErrorCode.PolicyViolation,
+        $"{TopicName.Schemas} holds the schema registry, without which records that name a schema cannot be decoded. "
+        + $"To {action} anyway, first run: barnabas configs --alter --broker-defaults --delete-config {GuardKey}");
 
     private static string? Setting(MetadataImage image, string key) =>
         image.Configurations.Of(ConfigResource.ClusterDefault).GetValueOrDefault(key);

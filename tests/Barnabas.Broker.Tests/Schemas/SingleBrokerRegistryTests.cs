@@ -118,6 +118,23 @@ public sealed class SingleBrokerRegistryTests
         Assert.Equal(ErrorCode.PolicyViolation, await DeleteTopicAsync(node));
     }
 
+    [Theory]
+    [InlineData("cleanup.policy", "compact", ErrorCode.None)]
+    [InlineData("cleanup.policy", "compact,delete", ErrorCode.PolicyViolation)]
+    [InlineData("retention.ms", "1000", ErrorCode.PolicyViolation)]
+    public async Task A_replacement_of_the_topics_settings_cannot_let_schemas_expire(string key, string value, ErrorCode expected)
+    {
+        await using var node = await EmbeddedBroker.StartAsync();
+        await node.Broker.RegisterAsync("a", 1);
+
+        var request = new AlterConfigsRequest
+        {
+            Resources = [new() { ResourceType = 2, ResourceName = Topic, Configs = [new() { Name = key, Value = value }] }],
+        };
+
+        Assert.Equal(expected, (await node.CallAsync(request, 1)).Responses[0].ErrorCode);
+    }
+
     [Fact]
     public async Task A_deliberate_reset_begins_with_the_first_id()
     {

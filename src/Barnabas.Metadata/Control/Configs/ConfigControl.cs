@@ -339,6 +339,7 @@ internal sealed class ConfigControl(IConfigValidator validator)
         {
             TopicShape shape = TopicShape.Of(image, topic) with { Defaults = TopicDefaults.In(image) };
             error = TieringGuards.CheckSettings(image, topic, before, after);
+            error = error.IsFailure ? error : SchemaLedger.CheckSettings(image, topic, before, after);
             return error.IsFailure ? error : TopicRules.Of(image).CheckChange(shape, shape with { Settings = after });
         }
 
