@@ -170,6 +170,32 @@ public sealed class RestoreToolTests
     }
 
     [Fact]
+    public async Task A_queue_does_not_repeat_what_was_settled_behind_a_waiting_job()
+    {
+        await using var site = await StartAsync();
+        await using (var consumer = site.Kafka.CreateShareConsumer<string, string>("mailers"))
+        {
+            consumer.Subscribe([Orders.Topic]);
+            using var bound = new CancellationTokenSource(LostCluster.Bound);
+            var jobs = await consumer.ReadAllAsync(bound.Token).Take(4).ToListAsync(bound.Token);
+            await Task.WhenAll(jobs[2].AcceptAsync(), jobs[3].AcceptAsync());
+            await jobs[0].AcceptAsync();
+        }
+
+        await site.UntilPromisedAsync("the last accept", static now => now.GetProperty("offsets").EnumerateArray()
+            .Any(static row => row.GetProperty("committed").GetInt32() == 1));
+        await site.LoseDisksAsync();
+        await site.RestoreAllAsync("new");
+        await site.Kafka.StartAgainAsync();
+
+        // The backup lacks the record a3, whose offset the next record gets.
+        await using var producer = site.Kafka.CreateProducer<string, string>();
+        await LostCluster.SendAsync(producer, Orders, "b3");
+        Assert.Equal(["a1", "b3"], await site.WorkAsync("mailers", "orders", 2));
+        await site.Kafka.QueueDrainedAsync("mailers", "orders", LostCluster.Bound);
+    }
+
+    [Fact]
     public async Task All_controllers_get_the_same_voters_users_and_metadata()
     {
         const string Flags = "--cluster-id new --force --brokers 1,2";

@@ -126,30 +126,43 @@ internal static class BackupContents
         return saved;
     }
 
-    /// <summary>Copies the start offsets of a shard's share partitions. Call it on the shard's loop.</summary>
+    /// <summary>Copies the progress of a shard's share partitions. Call it on the shard's loop.</summary>
     public static List<SavedOffsets> OfQueues(IEnumerable<(SharePartitionKey Key, ShareSnapshot State)> states) =>
     [
         .. from entry in states
                .OrderBy(static entry => entry.Key.GroupId, StringComparer.Ordinal)
                .ThenBy(static entry => (entry.Key.TopicId, entry.Key.Partition))
-           let start = new SavedOffset(entry.Key.Partition, FirstUnfinished(entry.State), -1, "")
-           group start by (entry.Key.GroupId, entry.Key.TopicId) into topic
+           group ProgressOf(entry.Key.Partition, entry.State) by (entry.Key.GroupId, entry.Key.TopicId) into topic
            select new SavedOffsets(topic.Key.GroupId, topic.Key.TopicId, [.. topic]),
     ];
 
     /// <summary>The stored start offset is that from before the last acknowledgements.</summary>
-    private static long FirstUnfinished(ShareSnapshot state)
+    private static SavedOffset ProgressOf(int partition, ShareSnapshot state)
     {
         long offset = state.StartOffset;
+        List<SavedRange> settled = [];
         foreach (StateBatch batch in state.Batches)
         {
-            if (batch.FirstOffset == offset && (RecordState)batch.DeliveryState is RecordState.Acknowledged or RecordState.Archived)
+            if ((RecordState)batch.DeliveryState is not (RecordState.Acknowledged or RecordState.Archived))
+            {
+                continue;
+            }
+
+            if (batch.FirstOffset == offset)
             {
                 offset = batch.LastOffset + 1;
             }
+            else if (settled is [.., var previous] && previous.Last + 1 == batch.FirstOffset)
+            {
+                settled[^1] = previous with { Last = batch.LastOffset };
+            }
+            else
+            {
+                settled.Add(new SavedRange(batch.FirstOffset, batch.LastOffset));
+            }
         }
 
-        return offset;
+        return new SavedOffset(partition, offset, -1, "") { Settled = settled.Count > 0 ? settled : null };
     }
 
     /// <summary>As in DescribeConfigs, an unknown key may be a secret.</summary>

@@ -95,7 +95,14 @@ internal sealed record SavedOffsetKey(string Group, Guid TopicId, int Partition)
 /// <summary>The offsets of one group in one topic.</summary>
 internal sealed record SavedOffsets(string Group, Guid TopicId, IReadOnlyList<SavedOffset> Offsets);
 
-internal sealed record SavedOffset(int Partition, long Offset, int LeaderEpoch, string Metadata);
+internal sealed record SavedOffset(int Partition, long Offset, int LeaderEpoch, string Metadata)
+{
+    /// <summary>What a share group has settled above the offset, which one failing job may hold for weeks; null for nothing.</summary>
+    public IReadOnlyList<SavedRange>? Settled { get; init; }
+}
+
+/// <summary>Offsets with both ends included.</summary>
+internal sealed record SavedRange(long First, long Last);
 
 /// <summary>The record batches of <c>_schemas</c> below its high watermark.</summary>
 internal sealed record SchemasBackup : LogBackup

@@ -7,6 +7,7 @@ using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.Groups.Shares;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Coordination.ShareState;
+using Barnabas.Coordination.Sharing;
 using Barnabas.Protocol.Records;
 using Barnabas.Protocol.Wire;
 using Barnabas.Schemas.Registry;
@@ -64,13 +65,16 @@ internal static class InternalRecords
         yield return Encode(GroupRecordTypes.Codec, ShareRecords.State(group, state));
     }
 
-    public static PlannedRecord OfSharePartition(SharePartitionKey key, long startOffset, long nowMs)
+    public static PlannedRecord OfSharePartition(SharePartitionKey key, SavedOffset start, long nowMs)
     {
+        IReadOnlyList<SavedRange> settled = start.Settled ?? [];
+        long complete = settled.Sum(static range => range.Last - range.First + 1);
         var state = new ShareSnapshot
         {
             StateEpoch = ShareEpoch,
-            StartOffset = startOffset,
-            DeliveryCompleteCount = startOffset < 0 ? -1 : 0,
+            StartOffset = start.Offset,
+            DeliveryCompleteCount = start.Offset < 0 ? -1 : (int)Math.Min(complete, int.MaxValue),
+            Batches = [.. settled.Select(static range => new StateBatch(range.First, range.Last, (sbyte)RecordState.Archived, DeliveryCount: 1))],
             CreatedMs = nowMs,
             WrittenMs = nowMs,
         };

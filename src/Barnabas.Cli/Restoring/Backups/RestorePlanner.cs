@@ -71,7 +71,20 @@ internal sealed class RestorePlanner
         long restored = offset.Offset < 0 ? offset.Offset : Math.Clamp(offset.Offset, partition.Log.Start, partition.Log.End);
         (long start, long end) = partition.History.RangeOf(offset.LeaderEpoch);
         bool keepsEpoch = restored == offset.Offset && start < restored && restored <= end;
-        return offset with { Offset = restored, LeaderEpoch = keepsEpoch ? offset.LeaderEpoch : -1 };
+
+        // New records get the offsets beyond the log's end, and must not count as settled.
+        SavedRange[] settled =
+        [
+            .. (offset.Settled ?? [])
+                .Select(range => new SavedRange(Math.Max(range.First, restored), Math.Min(range.Last, partition.Log.End - 1)))
+                .Where(range => restored >= 0 && range.First <= range.Last),
+        ];
+        return offset with
+        {
+            Offset = restored,
+            LeaderEpoch = keepsEpoch ? offset.LeaderEpoch : -1,
+            Settled = settled.Length > 0 ? settled : null,
+        };
     }
 
     private Restoration Run()
@@ -176,7 +189,7 @@ internal sealed class RestorePlanner
             var records = from saved in shards[index].Groups
                           from start in saved.Offsets
                           let key = new SharePartitionKey(saved.Group, saved.TopicId, start.Partition)
-                          select InternalRecords.OfSharePartition(key, start.Offset, _target.NowMs);
+                          select InternalRecords.OfSharePartition(key, start, _target.NowMs);
             Fill(topic, index, records);
         }
 
