@@ -8,6 +8,7 @@ using Barnabas.Coordination.Groups.Offsets;
 using Barnabas.Coordination.Runtime;
 using Barnabas.Protocol.Errors;
 using OffsetFetchResponseGroup = Barnabas.Protocol.Messages.OffsetFetchResponse.OffsetFetchResponseGroup;
+using OffsetFetchResponsePartitions = Barnabas.Protocol.Messages.OffsetFetchResponse.OffsetFetchResponsePartitions;
 using PartitionOffsets = Barnabas.Coordination.Groups.Offsets.PartitionOffsets;
 
 namespace Barnabas.Broker.Groups;
@@ -32,20 +33,29 @@ internal sealed class EmptyPartitions(GroupCoordinator groups, EndOffsets endOff
     private volatile HashSet<string> _overdue = [];
 
     /// <summary>Records the starts of the empty partitions for which a fetch has found no offset. The response stays as it is.</summary>
-    public Task OnFetchedAsync(RequestContext context, OffsetFetchResponseGroup fetched)
+    public async Task OnFetchedAsync(RequestContext context, OffsetFetchResponseGroup fetched)
     {
+        string group = fetched.GroupId;
+        if (!fetched.Topics.Exists(static topic => topic.Partitions.Exists(HasNoOffset)) || !context.Has(Right.ReadGroup, group))
+        {
+            return;
+        }
+
+        var subscribed = await groups.AskAsync<HashSet<string>>(
+            group, (shard, decision, reply) => decision.Reply(reply, shard.Offsets.Starts.TopicsOf(group))).ConfigureAwait(false);
         List<(string Topic, int Partition)> missing =
         [
             .. from topic in fetched.Topics
-               let lacking = topic.Partitions.FindAll(static partition => partition is { CommittedOffset: < 0, ErrorCode: ErrorCode.None })
-               where lacking.Count > 0 && context.Has(Right.ReadTopic, topic.Name)
-               from partition in lacking
+               where subscribed.Response?.Contains(topic.Name) == true && context.Has(Right.ReadTopic, topic.Name)
+               from partition in topic.Partitions
+               where HasNoOffset(partition)
                select (topic.Name, partition.PartitionIndex),
         ];
-        string owner = context.Connection.MemoryOwner;
-        return missing.Count > 0 && context.Has(Right.ReadGroup, fetched.GroupId)
-            ? RunAsync("recording the starts of empty partitions", () => RecordAsync(owner, fetched.GroupId, missing))
-            : Task.CompletedTask;
+        if (missing.Count > 0)
+        {
+            string owner = context.Connection.MemoryOwner;
+            await RunAsync("recording the starts of empty partitions", () => RecordAsync(owner, group, missing)).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Withdraws the starts of a group whose last member has left without committing the records that it got.</summary>
@@ -91,13 +101,13 @@ internal sealed class EmptyPartitions(GroupCoordinator groups, EndOffsets endOff
         }
     }
 
+    private static bool HasNoOffset(OffsetFetchResponsePartitions partition) => partition is { CommittedOffset: < 0, ErrorCode: ErrorCode.None };
+
     private async Task RunAsync(string name, Func<Task> work) =>
         await tasks.RunAsync(name, work).WaitAsync(MaxWait, tasks.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private async Task RecordAsync(string owner, string group, List<(string Topic, int Partition)> missing)
     {
-        HashSet<string>? subscribed = await AskAsync(group, (shard, _) => shard.Offsets.Starts.TopicsOf(group)).ConfigureAwait(false);
-        missing.RemoveAll(id => subscribed?.Contains(id.Topic) != true);
         BoundsTable logs = await BoundsOfAsync(missing).ConfigureAwait(false);
         ReadOnlyMemory<PartitionStart> left = missing.Distinct().Select(id => StartIfEmpty(logs, id.Topic, id.Partition)).OfType<PartitionStart>().ToArray();
         while (!left.IsEmpty)
