@@ -47,6 +47,12 @@ internal sealed class FailureTopicSettings(MetadataImage image, BrokerConfigurat
             {
                 settings[MinInSyncKey] = minInSync;
             }
+
+            // The topic then grows with the cluster, like its source.
+            if (source.HasDefaultFactor && topic.ReplicationFactor is > 0 and < DefaultReplicas.MaxFactor)
+            {
+                topic.ReplicationFactor = -1;
+            }
         }
 
         foreach (var config in topic.Configs.Where(static config => config.Value is not null))
