@@ -59,7 +59,7 @@ public sealed record QueueServiceOptions
     /// Meanwhile the service handles other records.
     /// </summary>
     /// <remarks>
-    /// <para>The default is 1 second. Up to 2 seconds, a group without a delivery limit leaves the wait to the brokers' back-off.</para>
+    /// <para>The default is 1 second. A group without a delivery limit leaves the wait to the brokers, unless their back-off is shorter.</para>
     /// <para>
     /// While new records fail in a row, each also slows the service down by a hundredth of this value, so that an outage does not
     /// move the whole queue to the dead letters.

@@ -23,9 +23,6 @@ internal sealed class FailedJobs(
     /// <summary>Each new job that fails in a row adds this part of the <c>RetryPause</c> to the workers' rest.</summary>
     private const double RestStep = 0.01;
 
-    /// <summary>The default of <c>share.release.backoff.ms</c>.</summary>
-    private static readonly TimeSpan FirstBackoffOfBrokers = TimeSpan.FromSeconds(2);
-
     private readonly QueuePause _pause = context.Pause!;
     private readonly UnwrittenFailures _unwritten = new();
     private int _failuresInARow;
@@ -178,7 +175,7 @@ internal sealed class FailedJobs(
         else
         {
             // A job that is held in its first delivery would keep the broker from delivering those far behind it.
-            bool brokerBacksOff = settings.MayBackOff && context.Service.RetryPause <= FirstBackoffOfBrokers;
+            bool brokerBacksOff = context.Service.RetryPause <= settings.FirstBackoff;
             backoff = !limit.GivesUp && (brokerBacksOff || waiting.IsFull) ? TimeSpan.Zero : backoff;
             context.Outcomes.Released(job.Original, failure, AttemptsOf(job), backoff);
             await Task.Delay(backoff, context.Time, leaving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Errors;
@@ -11,6 +12,10 @@ internal sealed class QueueSettings(IReadOnlyDictionary<string, string> declared
 {
     public const string ResetKey = "share.auto.offset.reset";
     private const string IsolationKey = "share.isolation.level";
+    private const string BackoffKey = "share.release.backoff.ms";
+
+    /// <summary>The default of <see cref="BackoffKey"/>, which the brokers list only where it is set.</summary>
+    private const int UsualBackoffMs = 2000;
 
     /// <summary>Barnabas's defaults. With those of Apache Kafka, a queue would skip waiting jobs and run aborted ones.</summary>
     private static readonly Dictionary<string, string> Defaults = new() { [ResetKey] = "earliest", [IsolationKey] = "read_committed" };
@@ -31,7 +36,10 @@ internal sealed class QueueSettings(IReadOnlyDictionary<string, string> declared
 
     public bool MayReadCommitted => this[IsolationKey] != "read_uncommitted";
 
-    public bool MayBackOff => this["share.release.backoff.mode"] != "off";
+    /// <summary>How long Barnabas waits before it offers a failed job for the second time.</summary>
+    public TimeSpan FirstBackoff => this["share.release.backoff.mode"] == "off"
+        ? TimeSpan.Zero
+        : TimeSpan.FromMilliseconds(int.TryParse(this[BackoffKey], CultureInfo.InvariantCulture, out int ms) ? ms : UsualBackoffMs);
 
     /// <exception cref="KafkaException">Calling again may succeed.</exception>
     public async Task ApplyAsync(AdminClient admin, CancellationToken cancellation)
