@@ -45,7 +45,11 @@ internal static class MeantKeys
             return null;
         }
 
-        return OfOtherResource(key) ?? WithTypos(key, value, prefixes, typos: 1) ?? WithTypos(key, value, prefixes, typos: 2);
+        return OfOtherResource(key)
+            ?? WithOtherWords(key, prefixes)
+            ?? InOtherUnit(key)
+            ?? WithTypos(key, value, prefixes, typos: 1)
+            ?? WithTypos(key, value, prefixes, typos: 2);
     }
 
     private static IEnumerable<string> PrefixesOf(string listener) => SaslMechanisms.All
@@ -87,6 +91,39 @@ internal static class MeantKeys
         return dotted.Contains('.') && ConfigTable.Broker.TryFind(LogPrefix + dotted, out definition)
             ? new Meaning([definition.Name], UnknownKeys.Misspelt(key, definition.Name))
             : null;
+    }
+
+    /// <summary>A container's variable may have been pasted into a file. Only some of Kafka's keys for a class end in <c>name</c>.</summary>
+    private static Meaning? WithOtherWords(string key, string[] prefixes)
+    {
+        string[] words = Dotted(key).Split('.');
+        string[] meant = words switch
+        {
+            ["kafka", "cfg", .. var ofBitnami] => ofBitnami,
+            ["kafka", .. var ofImage] => ofImage,
+            [.., "class"] => [.. words, "name"],
+            _ => [],
+        };
+        return Respelt(UnknownKeys.Plain(string.Concat(meant)), prefixes) is [var first, ..] names
+            ? new Meaning(names, UnknownKeys.Misspelt(key, first))
+            : null;
+    }
+
+    /// <summary>
+    /// Names the keys of all units, because the same number under the nearest key could delete records. For that reason, an equal
+    /// value of one of those keys is no excuse either.
+    /// </summary>
+    private static Meaning? InOtherUnit(string key)
+    {
+        string[] names = DurationKeys.Like(Dotted(key));
+        if (names.Length == 0)
+        {
+            return null;
+        }
+
+        string error = $"The key {TypedSettings.Visible(key)} is unknown, and has no effect. Write {string.Join(" or ", names)} "
+            + "and convert the value to that key's unit, or remove the line.";
+        return new Meaning([], error);
     }
 
     private static Meaning? WithTypos(string key, string value, string[] prefixes, int typos)
