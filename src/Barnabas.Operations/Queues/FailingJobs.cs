@@ -1,6 +1,7 @@
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Sharing;
 using Barnabas.Metadata.Status;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
@@ -60,6 +61,14 @@ internal static class FailingJobs
             null => throw new KafkaException(
                 ErrorCode.UnsupportedVersion, $"Broker {leader} does not keep failing jobs: {StatusWords.OtherSoftware}."),
         };
+    }
+
+    /// <summary>Counts the jobs that were given up and wait for their dead letters. Ask for their partitions first, which loads them.</summary>
+    /// <exception cref="KafkaException">The group's coordinator cannot be reached.</exception>
+    public static async Task<long> CountUnwrittenAsync(AdminClient admin, string group, CancellationToken cancellation)
+    {
+        var queues = await new QueueInspector(admin.Cluster, group).StatusesAsync(cancellation).ConfigureAwait(false);
+        return queues?.Sum(static queue => queue.Archiving) ?? 0;
     }
 
     private static async Task<int> LeaderOfAsync(AdminClient admin, TopicPartition partition, CancellationToken cancellation)

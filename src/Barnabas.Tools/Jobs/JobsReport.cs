@@ -20,6 +20,8 @@ internal sealed class JobsReport(Invocation run, AdminClient admin)
 
     public long Jobs { get; private set; }
 
+    public bool HasUnwrittenDeadLetters { get; private set; }
+
     public bool IsComplete { get; private set; } = true;
 
     public int ExitCode => IsComplete ? 0 : ToolRunner.Failure;
@@ -43,6 +45,27 @@ internal sealed class JobsReport(Invocation run, AdminClient admin)
         {
             string advice = givesUp && e.IsRetriable ? " Some of its jobs may have been given up; run the command again." : "";
             run.Context.Error.WriteLine($"{place}: {HistoryText.Printable(e.Message)}{advice}");
+            IsComplete = false;
+        }
+    }
+
+    /// <summary>Warns of jobs that wait for their dead letters. They are not delivered any more, but are still in the queue.</summary>
+    public async Task CheckDeadLettersAsync(string group)
+    {
+        string name = HistoryText.Printable(group);
+        try
+        {
+            long unwritten = await FailingJobs.CountUnwrittenAsync(admin, group, run.Cancellation).ConfigureAwait(false);
+            if (unwritten > 0)
+            {
+                HasUnwrittenDeadLetters = true;
+                string letters = Wording.Count(unwritten, "dead letter");
+                run.Context.Error.WriteLine($"Warning: {name} has {letters} waiting to be written. 'barnabas why group {name}' says why.");
+            }
+        }
+        catch (KafkaException e)
+        {
+            run.Context.Error.WriteLine($"{name}: {HistoryText.Printable(e.Message)}");
             IsComplete = false;
         }
     }

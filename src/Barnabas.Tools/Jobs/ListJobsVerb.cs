@@ -30,14 +30,20 @@ internal sealed class ListJobsVerb : Tool
         var report = new JobsReport(run, admin);
         foreach (string group in await GroupsAsync(run, admin).ConfigureAwait(false))
         {
-            foreach (var partition in await FailingJobs.UnfinishedAsync(admin, group, run.Cancellation).ConfigureAwait(false))
+            var unfinished = await FailingJobs.UnfinishedAsync(admin, group, run.Cancellation).ConfigureAwait(false);
+            foreach (var partition in unfinished)
             {
                 await report.AddAsync(group, partition, [FailingJobs.All], givesUp: false).ConfigureAwait(false);
+            }
+
+            if (unfinished.Count > 0)
+            {
+                await report.CheckDeadLettersAsync(group).ConfigureAwait(false);
             }
         }
 
         report.Show();
-        if (report is { Jobs: 0, IsComplete: true })
+        if (report is { Jobs: 0, IsComplete: true, HasUnwrittenDeadLetters: false })
         {
             run.Results.Tell("No job keeps failing.");
         }

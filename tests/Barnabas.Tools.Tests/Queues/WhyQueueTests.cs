@@ -72,6 +72,9 @@ public sealed class WhyQueueTests
         string told = await UntilToldAsync(cluster, $"group {Group} {As("admin")}", "dead letters cannot be written.*dlq.mail");
         Assert.Contains("1 dead letter waiting", told);
         Assert.Contains("offset 0, waits to be written as a dead letter", told);
+        var listed = (await OurTool.RunAsync("jobs", $"list --bootstrap-server {cluster.BootstrapServers} {As("admin")}")).Succeeded();
+        Assert.Contains("mailers has 1 dead letter waiting to be written", listed.Error);
+        Assert.DoesNotContain("No job keeps failing", listed.Out);
         told = await UntilToldAsync(cluster, $"topic mail {As("both")}", "dead letters cannot be written.*DescribeConfigs");
         Assert.DoesNotContain("dlq.mail", told);
         Assert.DoesNotContain(Group, await UntilToldAsync(cluster, $"topic mail {As("topic")}", "was created"));
