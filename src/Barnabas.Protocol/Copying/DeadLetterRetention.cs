@@ -42,7 +42,7 @@ internal static class DeadLetterRetention
         Dictionary<string, string> settings = new() { [PolicyKey] = "delete" };
 
         long sourceMs = NumberOf(valueOf(TimeKey)) ?? WeekMs;
-        long ms = expires || isCompacted ? sourceMs : Unlimited;
+        long ms = expires ? sourceMs : Unlimited;
         if (ms < 0 && isCompacted)
         {
             // No tombstone reaches the copies, so only a limit makes them forget an erased key.
