@@ -25,13 +25,13 @@ internal sealed class WindowsDisk : IDisk
     /// <summary>If set, a virus scanner holds some of the files that were written and closed, for up to 100 ms.</summary>
     public Random? Scanner { get; init; }
 
-    /// <summary>Time passes for the scanner on this clock, and while an operation waits.</summary>
+    /// <summary>Time passes for the scanner on this clock, and while an operation waits. A jump of the wall clock does not count.</summary>
     public TimeProvider? Time { get; init; }
 
     /// <summary>How long operations have waited for files, all together.</summary>
     public TimeSpan Waited => TimeSpan.FromTicks(Interlocked.Read(ref _sleptTicks));
 
-    private long Now => Waited.Ticks + (Time?.GetUtcNow().UtcTicks ?? 0);
+    private long Now => Waited.Ticks + (Time?.GetElapsedTime(0).Ticks ?? 0);
 
     /// <summary>Another program holds a file for this long, or without a duration until <see cref="Release"/>.</summary>
     public void Hold(string path, TimeSpan? duration = null)
