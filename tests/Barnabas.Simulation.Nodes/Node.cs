@@ -30,6 +30,9 @@ internal sealed class Node
     /// <summary>A part of the message with which a process has to stop if its id was taken.</summary>
     private const string TakenId = "node.id";
 
+    /// <summary>A part of the message that asks the operator for room and a restart.</summary>
+    private const string NoRoomForJournal = "keep the journal files";
+
     /// <summary>A start may fail while a fault lasts. So many failures in a row take longer than any fault.</summary>
     private const int MostFailedStarts = 100;
 
@@ -61,6 +64,9 @@ internal sealed class Node
 
     /// <summary>The process that has taken a directory offline after a failed sync.</summary>
     private Process? _awaitsRemount;
+
+    /// <summary>The process that has found no room for the records of a journal.</summary>
+    private Process? _awaitsRoom;
 
     private long _restsUntil;
     private int _failedStarts;
@@ -116,7 +122,8 @@ internal sealed class Node
     public DiskFaults Disks { get; }
 
     /// <summary>A directory that went offline comes back only with a restart.</summary>
-    public bool NeedsRestart => (_processDisk?.HasFailed == true && Disks.FailedDirectory is null) || (_process is not null && _process == _awaitsRemount);
+    public bool NeedsRestart => (_processDisk?.HasFailed == true && Disks.FailedDirectory is null)
+        || (_process is not null && (_process == _awaitsRemount || (_process == _awaitsRoom && Disks.FullDirectory is null)));
 
     /// <summary>Changes the handlers of each process, after <see cref="Settings.Decorate"/>.</summary>
     public Func<IApiHandler, IApiHandler> Tap { get; set; } = static handler => handler;
@@ -215,7 +222,7 @@ internal sealed class Node
         var options = new BrokerOptions
         {
             Configuration = _configuration.Create(_isMigrated),
-            Logging = new SimulatedLog(_world, Name) { OnWarning = (text, failure) => _strays.OnWarning(_disk, text, failure) },
+            Logging = new SimulatedLog(_world, Name) { OnWarning = (text, failure) => OnWarning(process, text, failure) },
             Time = time,
             Threads = process,
             Disk = disk,
@@ -370,6 +377,15 @@ internal sealed class Node
             }
 
             _disk.SyncDirectory(directory);
+        }
+    }
+
+    private void OnWarning(Process process, string text, Exception? failure)
+    {
+        _strays.OnWarning(_disk, text, failure);
+        if (failure?.Message.Contains(NoRoomForJournal, StringComparison.Ordinal) == true)
+        {
+            _awaitsRoom = process;
         }
     }
 
