@@ -97,7 +97,7 @@ internal sealed class ConsumerServiceFactory(
         FailureWriter? writer = service.DeadLetters ? new(topics, context) { Reader = consumer.Cluster } : null;
         var attempts = new RecordAttempts<TKey, TValue>(handlers, deserializer, context);
         var processor = new RecordProcessor<TKey, TValue>(attempts, topics, writer, context);
-        return new(consumer, new RecordDispatcher(processor, topics, context), commits, resets, topics, listener, context);
+        return new(consumer, new RecordDispatcher(processor, topics, context), commits, resets, topics, listener, context) { Writer = writer };
     }
 
     private PollLoop<byte[]?, byte[]?> DeadLetteringLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)
@@ -119,7 +119,7 @@ internal sealed class ConsumerServiceFactory(
         {
             DeadLetters = handler,
         };
-        return new(consumer, dispatcher, commits, resets, topics, listener, context);
+        return new(consumer, dispatcher, commits, resets, topics, listener, context) { Writer = writer };
     }
 
     private static RecordDeserializer<TKey, TValue> DeserializerOf<TKey, TValue>(ConsumerOptions options) =>

@@ -61,10 +61,6 @@ internal static partial class ConsumerServiceLog
     [LoggerMessage(18, LogLevel.Warning, "The host waits no longer for the consumer of {Topics}. Unfinished records will be delivered again.")]
     public static partial void OutOfTime(ILogger logger, Exception failure, string topics);
 
-    [LoggerMessage(19, LogLevel.Warning, "The settings of {Topic} cannot be read, so its retry and dead-letter topics get the brokers' "
-        + "default retention and size limit. If that topic has its own, set them on the new topics too: {Reason}")]
-    public static partial void SettingsUnknown(ILogger logger, string topic, string reason);
-
     [LoggerMessage(20, LogLevel.Warning, "The topic {Topic} cannot be replicated like its source topic, so it gets the broker's default replication: {Reason}")]
     public static partial void ReplicationRefused(ILogger logger, string topic, string reason);
 

@@ -129,6 +129,16 @@ public sealed record ConsumerServiceOptions
     public bool DeadLetters { get; init; }
 
     /// <summary>
+    /// How long the retry, redrive and dead-letter topics that the service creates keep a record, or
+    /// <see cref="Timeout.InfiniteTimeSpan"/>. By default they keep it as long as their source topic does.
+    /// </summary>
+    /// <remarks>
+    /// Existing topics keep their settings. On Apache Kafka, a service that lacks the ACL DescribeConfigs on the source
+    /// creates these topics only if this is set.
+    /// </remarks>
+    public TimeSpan? DeadLetterRetention { get; init; }
+
+    /// <summary>
     /// Whether a failure is worth retrying, in place or through a retry topic; if null, every failure is. A record that cannot be deserialized fails with a
     /// <see cref="RecordDeserializationException"/>. Only for handlers of single records.
     /// </summary>

@@ -16,7 +16,12 @@ internal static class ConsumerServiceRules
         Refuse(service.RetryPause < TimeSpan.Zero || service.RetryPauseMax < TimeSpan.Zero, "RetryPause and RetryPauseMax must not be negative.");
         CheckHandlerTimeout(service.HandlerTimeout);
         CheckSlowHandlerThreshold(service.SlowHandlerThreshold);
+        CheckDeadLetterRetention(service.DeadLetterRetention);
     }
+
+    public static void CheckDeadLetterRetention(TimeSpan? retention) => Refuse(
+        retention != Timeout.InfiniteTimeSpan && retention < TimeSpan.FromMilliseconds(1),
+        $"DeadLetterRetention is {retention}, but must be at least a millisecond, or Timeout.InfiniteTimeSpan.");
 
     public static void CheckSlowHandlerThreshold(TimeSpan? threshold) =>
         Refuse(threshold <= TimeSpan.Zero, $"SlowHandlerThreshold is {threshold}, but must be above zero.");

@@ -17,6 +17,7 @@ internal sealed class IneffectiveOptions(IConfiguration? section, ILogger logger
             service is { RetryIf: not null, Retries: 0, RetryTopicDelays.Count: 0 },
             nameof(service.RetryIf),
             "the service has neither Retries nor RetryTopicDelays");
+        Warn(service is { DeadLetters: false, DeadLetterRetention: not null }, nameof(service.DeadLetterRetention), "DeadLetters is off");
         Warn(
             consumer.EnableAutoCommit || IsSet("enable.auto.commit", "true"),
             "enable.auto.commit=true",
@@ -34,6 +35,7 @@ internal sealed class IneffectiveOptions(IConfiguration? section, ILogger logger
             queue is { DeadLetters: false, DeadLetterAfter: not null },
             nameof(queue.DeadLetterAfter),
             "DeadLetters is off, so the group's share.delivery.count.limit decides");
+        Warn(queue is { DeadLetters: false, DeadLetterRetention: not null }, nameof(queue.DeadLetterRetention), "DeadLetters is off");
         Warn(queue.Prefetch > consumer.MaxPollRecords, nameof(queue.Prefetch), "max.poll.records is lower, and limits it");
         Warn(
             IsSet("share.acquire.mode", "batch_optimized"),

@@ -110,6 +110,9 @@ public sealed record QueueServiceOptions
     /// </remarks>
     public int? DeadLetterAfter { get; init; }
 
+    /// <inheritdoc cref="ConsumerServiceOptions.DeadLetterRetention"/>
+    public TimeSpan? DeadLetterRetention { get; init; }
+
     /// <summary>How long work may wait without progress. Tests shorten it.</summary>
     internal TimeSpan StallTime { get; init; } = Waits.MaxQuietTime;
 

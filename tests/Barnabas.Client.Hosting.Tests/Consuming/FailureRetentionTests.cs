@@ -60,7 +60,27 @@ public sealed class FailureRetentionTests
         Assert.Equal(ofLetters, await kafka.SettingAsync(Redrives, Retention));
         Assert.Equal(ofRetries, await kafka.SettingAsync(Retries, Retention));
         Assert.Equal("2016384", await kafka.SettingAsync(Letters, "max.message.bytes"));
-        Assert.DoesNotContain(service.Log, static line => line.Contains("cannot be read"));
+        Assert.DoesNotContain(service.Log, static line => line.Contains("cannot learn"));
+    }
+
+    [Theory]
+    [InlineData(3_600_000, "3600000", "14400000")]
+    [InlineData(-1, "-1", "-1")]
+    public async Task A_chosen_retention_replaces_that_of_the_source(int ms, string ofLetters, string ofRetries)
+    {
+        await using var kafka = await KafkaCluster.StartAsync();
+        await kafka.CreateTopicAsync("shop.orders", 1, ("cleanup.policy", "compact,delete"), ("retention.bytes", "1000000"));
+        await kafka.FillAsync("shop.orders", 1);
+        await using var service = new Instance(kafka, "billing");
+
+        await service.StartAsync(
+            Reading(TimeSpan.FromHours(2)) with { DeadLetterRetention = TimeSpan.FromMilliseconds(ms) },
+            (record, _) => _ledger.Add(service, record));
+
+        await _ledger.HasAsync(1);
+        Assert.Equal(ofLetters, await kafka.SettingAsync(Letters, Retention));
+        Assert.Equal(ofRetries, await kafka.SettingAsync(Retries, Retention));
+        Assert.Equal("-1", await kafka.SettingAsync(Letters, "retention.bytes"));
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class FailureTopicCreationTests
     private const string MinInSync = "min.insync.replicas";
 
     [Fact]
-    public async Task The_topics_are_replicated_like_their_source_or_else_by_the_defaults()
+    public async Task The_topics_are_replicated_like_their_source_and_a_missing_source_gets_none()
     {
         await using var kafka = await KafkaCluster.StartAsync(2, ("default.replication.factor", "1"), (MinInSync, "1"));
         NewTopic source = new("orders", 1, 2);
@@ -29,8 +29,8 @@ public sealed class FailureTopicCreationTests
             Assert.Equal((2, "2"), await ReplicationAsync(kafka, $"orders.billing.{kind}"));
         }
 
-        Assert.Equal((1, "1"), await ReplicationAsync(kafka, "missing.billing.retry-1"));
-        Assert.Equal((1, "1"), await ReplicationAsync(kafka, "missing.billing.redrive"));
+        await kafka.CommittedIsAsync("billing", "orders", 1);
+        Assert.DoesNotContain(await kafka.Admin.ListTopicsAsync(), static topic => topic.Name.StartsWith("missing", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -70,7 +70,7 @@ public sealed class FailureTopicCreationTests
         await using var kafka = await KafkaCluster.StartAsync(("log.retention.ms", "604800000"), ("auto.create.topics.enable", "true"));
         await using var service = new Instance(kafka, "billing");
         await service.StartAsync(Instance.Reading("orders") with { DeadLetters = true }, static (_, _) => throw new IOException("down"));
-        await ReplicationAsync(kafka, "orders.billing.redrive");
+        await service.LogsAsync("waits for the topic orders");
 
         await kafka.CreateTopicAsync("orders", 1, ("retention.ms", "-1"));
         await kafka.FillAsync("orders", 1);
@@ -82,6 +82,26 @@ public sealed class FailureTopicCreationTests
         await kafka.FillAsync("orders", 1, first: 1);
         await kafka.CommittedIsAsync("billing", "orders", 2);
         Assert.Equal("-1", await kafka.SettingAsync(Letters, "retention.ms"));
+    }
+
+    [Theory, Slow]
+    [InlineData(ServiceKind.Records)]
+    [InlineData(ServiceKind.Queue)]
+    public async Task The_topics_of_a_late_source_follow_it_and_are_read_without_a_failure(ServiceKind kind)
+    {
+        const string Redrives = "orders.billing.redrive";
+        await using var kafka = await KafkaCluster.StartAsync();
+        var ledger = new Ledger();
+        await using var service = new Instance(kafka, "billing");
+        await service.StartAsync(kind, "orders", (record, _) => ledger.Add(service, record));
+        await service.LogsAsync("waits for the topic orders");
+
+        await kafka.CreateTopicAsync("orders", 1, ("retention.ms", "3600000"));
+        await ReplicationAsync(kafka, Redrives);
+        await kafka.FillAsync(Redrives, 1);
+
+        await ledger.HasAsync(1);
+        Assert.Equal("3600000", await kafka.SettingAsync(Redrives, "retention.ms"));
     }
 
     [Fact]

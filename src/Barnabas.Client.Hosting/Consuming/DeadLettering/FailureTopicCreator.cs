@@ -9,17 +9,14 @@ namespace Barnabas.Client.Hosting.Consuming.DeadLettering;
 
 /// <summary>
 /// Creates the retry, redrive and dead-letter topics. A record that moves there is committed in its source topic, so they are replicated like that one.
-/// They also take its largest records, and keep records as long.
+/// They also take its largest records, and keep records as long. None is created with a retention that is a guess.
 /// </summary>
 internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topics, IEnumerable<string> sources, ILogger logger)
 {
     private const string MinInSyncReplicas = SourceTopic.MinInSyncReplicas;
     private const string MaxMessageBytes = SourceTopic.MaxMessageBytes;
 
-    /// <summary>
-    /// Whether a dead-letter topic is left out while its source topic is missing, because the settings to follow are unknown.
-    /// The service does not read that topic, so it can wait for the first failure.
-    /// </summary>
+    /// <summary>Whether a missing source's topics are postponed, because the settings to follow are unknown.</summary>
     public bool AwaitsSources { get; init; }
 
     /// <summary>The cluster's topics, as <see cref="CreateMissingAsync(CancellationToken)"/> found them.</summary>
@@ -41,18 +38,24 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
                 topics.PlaceUnderGroup(source, existing);
             }
 
+            if (AwaitsSources && !existing.Contains(source) && !topics.Of(source).All(existing.Contains))
+            {
+                topics.Postpone(source, existing);
+                continue;
+            }
+
             try
             {
                 await CreateMissingAsync(source, topics.Of(source), existing, cancellation).ConfigureAwait(false);
             }
-            catch (KafkaException refusal) when (refusal.Code == ErrorCode.TopicAuthorizationFailed && !topics.Of(source).Any(existing.Contains))
+            catch (KafkaException refusal) when (IsForbidden(refusal) && !topics.Of(source).Any(existing.Contains))
             {
                 // The source belongs to another team.
                 try
                 {
                     await CreateMissingAsync(source, underGroup, existing, cancellation).ConfigureAwait(false);
                 }
-                catch (KafkaException other) when (other.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopicException)
+                catch (KafkaException other) when (IsForbidden(other) || other.Code == ErrorCode.InvalidTopicException)
                 {
                     throw refusal.Told($"{refusal.Message} Or let the service create {underGroup[^1]} and its like.");
                 }
@@ -60,14 +63,15 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
                 topics.PlaceUnderGroup(source, existing);
             }
 
-            if (!AwaitsSources || existing.Contains(source) || existing.Contains(topics.DeadLetterTopicOf(source)))
-            {
-                complete.Add(source);
-            }
+            topics.OnCreated(source);
+            complete.Add(source);
         }
 
         return complete;
     }
+
+    private static bool IsForbidden(KafkaException refusal) =>
+        refusal is { Code: ErrorCode.TopicAuthorizationFailed } and not UnknownRetentionException;
 
     private static NewTopic With(NewTopic topic, NewTopic copy, params IReadOnlyList<string> keys) =>
         topic with { Configs = topic.Configs.RemoveRange(keys).AddRange(copy.Configs.Where(setting => keys.Contains(setting.Key))) };
@@ -75,36 +79,29 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
     private static bool Differs(NewTopic topic, NewTopic copy, params IReadOnlyList<string> keys) =>
         keys.Any(key => topic.Configs.GetValueOrDefault(key) != copy.Configs.GetValueOrDefault(key));
 
-    /// <summary>The last of the names is that of the dead-letter topic.</summary>
     private async Task CreateMissingAsync(string source, string[] names, HashSet<string> existing, CancellationToken cancellation)
     {
-        string[] missing = [.. names.SkipLast(AwaitsSources && !existing.Contains(source) ? 1 : 0).Except(existing)];
+        string[] missing = [.. names.Except(existing)];
         if (missing.Length == 0)
         {
             return;
         }
 
-        SourceTopic known = await SourceTopic.ReadAsync(admin, source, cancellation).ConfigureAwait(false);
+        SourceTopic known = await SourceTopic.ReadAsync(admin, source, topics.Retention, cancellation).ConfigureAwait(false);
         NewTopic[] wanted = [.. missing.Select(name => known.LikeThis(name, topics.DelayOf(name)))];
-        bool followsSource = await CreateAsync(wanted, known.Copy, names, cancellation).ConfigureAwait(false);
-        if (known.Refusal is { } refusal && !followsSource)
-        {
-            ConsumerServiceLog.SettingsUnknown(logger, source, refusal.Message);
-        }
+        await CreateAsync(wanted, known, missing, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Returns whether the controller has given the source's settings to the topics that it has created.</summary>
-    private async Task<bool> CreateAsync(NewTopic[] wanted, NewTopic copy, string[] names, CancellationToken cancellation)
+    private async Task CreateAsync(NewTopic[] wanted, SourceTopic source, string[] names, CancellationToken cancellation)
     {
-        var outcomes = await admin.CreateTopicsAsync(wanted, cancellation: cancellation).ConfigureAwait(false);
-        bool followsSource = true;
+        var errors = await TryCreateAsync(wanted, source, names, cancellation).ConfigureAwait(false);
+        NewTopic copy = source.Copy;
         foreach (NewTopic topic in wanted)
         {
-            switch (outcomes[topic.Name].Error)
+            switch (errors[topic.Name])
             {
                 case null:
                     ConsumerServiceLog.TopicCreated(logger, topic.Name);
-                    followsSource &= outcomes[topic.Name].Value.FollowsSource;
                     break;
                 case { Code: ErrorCode.TopicAlreadyExists }:
                     break;
@@ -129,15 +126,42 @@ internal sealed class FailureTopicCreator(IAdminClient admin, FailureTopics topi
                 case { Code: ErrorCode.InvalidConfig or ErrorCode.PolicyViolation } refusal when topic.Source is not null:
                     // The rule is not that of the source, as for a topic that begins with the group.
                     ConsumerServiceLog.RetentionRefused(logger, topic.Name, refusal.Message);
-                    followsSource &= await CreateAsync([new NewTopic(topic.Name)], new NewTopic(topic.Name), names, cancellation).ConfigureAwait(false);
+                    SourceTopic bare = source.WithoutSettings();
+                    await CreateAsync([bare.Copy with { Name = topic.Name }], bare, names, cancellation).ConfigureAwait(false);
                     break;
                 case var error:
                     throw error.Told($"The topic {topic.Name} cannot be created: {error.Message} Create these topics: {string.Join(", ", names)}.");
             }
         }
 
-        return followsSource;
+        Task RetryAsync(NewTopic topic) => CreateAsync([topic], source, names, cancellation);
+    }
 
-        async Task RetryAsync(NewTopic topic) => followsSource &= await CreateAsync([topic], copy, names, cancellation).ConfigureAwait(false);
+    /// <summary>
+    /// Returns each topic's error, or null. If the service does not know the retention, a dry run first shows whether the
+    /// controller supplies it, because a topic that exists is taken to be right.
+    /// </summary>
+    private async Task<Dictionary<string, KafkaException?>> TryCreateAsync(
+        NewTopic[] wanted, SourceTopic source, string[] names, CancellationToken cancellation)
+    {
+        Dictionary<string, KafkaException?> errors = [];
+        if (source.RetentionRefusal is { } refusal)
+        {
+            var tried = await admin.CreateTopicsAsync(wanted, new() { ValidateOnly = true }, cancellation).ConfigureAwait(false);
+            if (tried.Values.Any(static topic => topic is { IsSuccess: true, Value.FollowsSource: false }))
+            {
+                throw new UnknownRetentionException(source.Copy.Name, names, refusal);
+            }
+
+            errors = tried.ToDictionary(static topic => topic.Key, static topic => topic.Value.Error);
+        }
+
+        NewTopic[] accepted = [.. wanted.Where(topic => errors.GetValueOrDefault(topic.Name) is null)];
+        foreach (var (name, topic) in await admin.CreateTopicsAsync(accepted, cancellation: cancellation).ConfigureAwait(false))
+        {
+            errors[name] = topic.Error;
+        }
+
+        return errors;
     }
 }

@@ -33,10 +33,16 @@ internal sealed partial class FailureTopics
     /// <summary>The delays of the retry topics that do not keep their records for the configured one.</summary>
     private readonly ConcurrentDictionary<string, TimeSpan> _shortened = [];
 
+    /// <summary>The sources that did not exist at the service's start, each with its topics that are not created yet.</summary>
+    private readonly ConcurrentDictionary<string, string[]> _postponed = [];
+
+    private int _version;
+
     /// <exception cref="ClientConfigurationException">The group and a topic do not form a valid topic name.</exception>
     public FailureTopics(ConsumerServiceOptions service, string group)
     {
         _group = group;
+        Retention = service.DeadLetterRetention;
         _delays = [.. service.RetryTopicDelays];
         _sources = service.DeadLetters ? [.. service.Topics] : [];
         _sourcePattern = service.DeadLetters ? service.Pattern : null;
@@ -51,10 +57,19 @@ internal sealed partial class FailureTopics
         }
     }
 
+    /// <inheritdoc cref="ConsumerServiceOptions.DeadLetterRetention"/>
+    public TimeSpan? Retention { get; }
+
     /// <summary>The topics that the service reads in addition to the application's. Empty for a pattern, like <see cref="All"/>.</summary>
     public IEnumerable<string> Read => _sources
-        .SelectMany(source => Of(source).Concat(_underGroup.GetValueOrDefault(source, [])))
+        .SelectMany(source => Of(source).Concat(_underGroup.GetValueOrDefault(source, [])).Except(_postponed.GetValueOrDefault(source, [])))
         .Where(IsRead);
+
+    /// <summary>Changes when postponed topics have joined <see cref="Read"/>.</summary>
+    public int Version => Volatile.Read(ref _version);
+
+    /// <summary>The sources whose topics wait for them to exist.</summary>
+    public ICollection<string> Postponed => _postponed.Keys;
 
     /// <summary>What <see cref="Read"/> may come to have.</summary>
     public IEnumerable<string> Readable => _sources.SelectMany(source => Of(source, false).Concat(Of(source, true))).Where(IsRead);
@@ -84,6 +99,17 @@ internal sealed partial class FailureTopics
 
     /// <summary>Makes a source's topics begin with the group. Records that wait in its other topics are still read.</summary>
     public void PlaceUnderGroup(string source, IEnumerable<string> existing) => _underGroup[source] = [.. Of(source, false).Intersect(existing)];
+
+    /// <summary>Leaves a source's missing topics out of <see cref="Read"/>, until <see cref="OnCreated"/>.</summary>
+    public void Postpone(string source, IEnumerable<string> existing) => _postponed[source] = [.. Of(source).Except(existing)];
+
+    public void OnCreated(string source)
+    {
+        if (_postponed.TryRemove(source, out _))
+        {
+            Interlocked.Increment(ref _version);
+        }
+    }
 
     public string DeadLetterTopicOf(string original) => StemOf(original) + DeadLetter;
 

@@ -23,7 +23,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     /// <summary>A producer that gets no time to close warns of lost records, even if it has none.</summary>
     private static readonly TimeSpan CloseTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often a write that waits checks whether its topic still exists.</summary>
+    /// <summary>How often the writer looks for a topic that it waits for.</summary>
     private static readonly TimeSpan TopicCheckInterval = TimeSpan.FromSeconds(3);
 
     /// <summary>A record keeps its codec: it may fit only with that one, and the cluster may refuse others.</summary>
@@ -46,7 +46,7 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     /// <summary>Whether the failure topics of any source are known to exist.</summary>
     public bool HasPrepared => !_prepared.IsEmpty;
 
-    /// <summary>The metadata of a consumer with a pattern, which has to learn of new retry topics.</summary>
+    /// <summary>The metadata of a hosted consumer. With a pattern, it has to learn of new retry topics.</summary>
     public ClusterClient? Reader { get; init; }
 
     /// <summary>Creates and checks the topics at a hosted consumer's start, and keeps trying after transient failures.</summary>
@@ -64,6 +64,11 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
     /// <summary>Makes one attempt to create the topics. A write creates those that are still missing.</summary>
     public Task CreateTopicsAsync(IAdminClient admin, CancellationToken cancellation) =>
         CreateAsync(new FailureTopicCreator(admin, topics, topics.Sources, context.Logger) { AwaitsSources = true }, cancellation);
+
+    /// <summary>Creates the postponed topics of each source as soon as the <see cref="Reader"/> finds that source.</summary>
+    /// <param name="ending">Ends the wait without an exception.</param>
+    public Task CreatePostponedAsync(CancellationToken ending) =>
+        Task.WhenAll(topics.Postponed.Select(source => CreatePostponedAsync(source, ending)));
 
     /// <summary>
     /// Creates at a topic's first failure what the start has left out, which for a pattern is everything. Only then are the
@@ -228,6 +233,28 @@ internal sealed class FailureWriter(FailureTopics topics, HandlingContext contex
         foreach (string source in await creator.CreateMissingAsync(cancellation).ConfigureAwait(false))
         {
             _prepared[source] = true;
+        }
+    }
+
+    private async Task CreatePostponedAsync(string source, CancellationToken ending)
+    {
+        try
+        {
+            while (!_prepared.ContainsKey(source) && Reader?.View.FindTopic(source)?.Error != ErrorCode.None)
+            {
+                await Task.Delay(TopicCheckInterval, context.Time, ending).ConfigureAwait(false);
+            }
+
+            await PrepareAsync(source, ending).ConfigureAwait(false);
+        }
+        catch (KafkaException refusal)
+        {
+            // The source's first failed record makes the next attempt, whose refusal stops the service.
+            ConsumerServiceLog.WillRetry(context.Logger, refusal, "create its retry and dead-letter topics", 1);
+        }
+        catch (OperationCanceledException) when (ending.IsCancellationRequested)
+        {
+            // The next start tries again.
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
@@ -19,28 +20,34 @@ internal sealed class SourceTopic
 
     private readonly ConfigDescription? _config;
 
-    private SourceTopic(NewTopic shape, ConfigDescription? config, KafkaException? refusal)
+    /// <summary>The settings with which the user replaces the source's retention. May be empty.</summary>
+    private readonly ImmutableDictionary<string, string> _chosen;
+
+    private SourceTopic(NewTopic shape, ConfigDescription? config, KafkaException? refusal, ImmutableDictionary<string, string> chosen)
     {
         _config = config;
+        _chosen = chosen;
         var own = (config?.Entries.Values ?? []).Where(static entry => entry is { Source: ConfigSource.DynamicTopic, Value: not null }
             && !NotPassedOn.Any(start => entry.Name.StartsWith(start, StringComparison.Ordinal)));
-        Copy = shape with { Configs = shape.Configs.AddRange(own.Select(static entry => KeyValuePair.Create(entry.Name, entry.Value!))) };
-        Refusal = refusal;
+        var settings = shape.Configs.AddRange(own.Select(static entry => KeyValuePair.Create(entry.Name, entry.Value!)));
+        Copy = shape with { Configs = settings.SetItems(chosen) };
+        RetentionRefusal = chosen.IsEmpty ? refusal : null;
     }
 
     /// <summary>The source's partitions, replicas and own settings, which meet the rules that the source meets.</summary>
     public NewTopic Copy { get; }
 
-    /// <summary>Why the settings are unknown: the topic does not exist yet, or an ACL is missing.</summary>
-    public KafkaException? Refusal { get; }
+    /// <summary>Why the retention to follow is unknown: the topic does not exist, or an ACL is missing.</summary>
+    public KafkaException? RetentionRefusal { get; }
 
     /// <exception cref="KafkaException">Asking again may succeed.</exception>
-    public static async Task<SourceTopic> ReadAsync(IAdminClient admin, string name, CancellationToken cancellation)
+    public static async Task<SourceTopic> ReadAsync(IAdminClient admin, string name, TimeSpan? retention, CancellationToken cancellation)
     {
+        var chosen = retention is { } time ? SettingsFor(time) : [];
         var described = (await admin.DescribeTopicsAsync([name], cancellation: cancellation).ConfigureAwait(false))[name];
         if (RefusalOf(described.Error, name) is { } refusal)
         {
-            return new SourceTopic(new NewTopic(name), config: null, refusal);
+            return new SourceTopic(new NewTopic(name), config: null, refusal, chosen);
         }
 
         // A partition has additional replicas while it is reassigned.
@@ -48,13 +55,16 @@ internal sealed class SourceTopic
         var shape = new NewTopic(name, partitions.Length, partitions.Min(static partition => (short?)partition.Replicas.Length));
         var resource = ConfigResource.Topic(name);
         var config = (await admin.DescribeConfigsAsync([resource], cancellation: cancellation).ConfigureAwait(false))[resource];
-        return new SourceTopic(shape, config.IsSuccess ? config.Value : null, RefusalOf(config.Error, name));
+        return new SourceTopic(shape, config.IsSuccess ? config.Value : null, RefusalOf(config.Error, name), chosen);
     }
+
+    /// <summary>This source with only the retention that the user has chosen.</summary>
+    public SourceTopic WithoutSettings() => new(new NewTopic(Copy.Name), config: null, RetentionRefusal, _chosen);
 
     /// <summary>A failure topic with the source's settings. Barnabas's controller adds those that are unknown here.</summary>
     public NewTopic LikeThis(string name, TimeSpan delay)
     {
-        var settings = DeadLetterRetention.SettingsFor(key => _config?.Find(key)?.Value, Copy.Configs.ContainsKey, Copy.Partitions ?? 1, delay);
+        var settings = DeadLetterRetention.SettingsFor(ValueOf, Copy.Configs.ContainsKey, Copy.Partitions ?? 1, delay);
         if (long.TryParse(_config?.Find(MaxMessageBytes)?.Value, CultureInfo.InvariantCulture, out long limit))
         {
             settings[MaxMessageBytes] = FailureSource.MaxMessageBytesFor(limit);
@@ -70,8 +80,16 @@ internal sealed class SourceTopic
         return topic with { Configs = topic.Configs.AddRange(settings) };
     }
 
+    /// <summary>An infinite time is -1 ms, as for Kafka. No limit of the size cuts the time short.</summary>
+    private static ImmutableDictionary<string, string> SettingsFor(TimeSpan retention) => ImmutableDictionary<string, string>.Empty
+        .Add(DeadLetterRetention.TimeKey, ((long)retention.TotalMilliseconds).ToString(CultureInfo.InvariantCulture))
+        .Add(DeadLetterRetention.SizeKey, "-1")
+        .Add("cleanup.policy", "delete");
+
     private static KafkaException? RefusalOf(KafkaException? error, string name) =>
         error is { IsRetriable: true, Code: not ErrorCode.UnknownTopicOrPartition }
             ? throw error.Told($"The settings of {name} cannot be read: {error.Message}")
             : error;
+
+    private string? ValueOf(string key) => _chosen.GetValueOrDefault(key) ?? _config?.Find(key)?.Value;
 }

@@ -30,11 +30,15 @@ internal sealed class PollLoop<TKey, TValue>(
     private bool _wasPaused;
     private bool _isClosing;
     private int _failures;
+    private int _subscribedVersion;
     private long _retriedAt;
     private volatile ServiceHealth? _health;
     private volatile Trouble? _trouble;
 
     public HandlingContext Context => context;
+
+    /// <summary>Null without dead letters.</summary>
+    public FailureWriter? Writer { get; init; }
 
     /// <summary>Why the service makes no progress; null if it does, or has nothing to do. Thread-safe.</summary>
     public Trouble? Trouble => context.Control.IsPaused ? new("is paused") : _health?.Check();
@@ -48,6 +52,7 @@ internal sealed class PollLoop<TKey, TValue>(
         using var age = new WaitingAge(context.Group, context.Time, () => dispatcher.OldestTimestamp);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Task sweeping = context.Service.DeadLetters ? _sweep.RunAsync(ending.Token) : Task.CompletedTask;
+        Task creating = Task.CompletedTask;
         try
         {
             context.IsMember = () => consumer.IsMember;
@@ -55,6 +60,7 @@ internal sealed class PollLoop<TKey, TValue>(
             await resets.StartAsync(consumer, stopping).ConfigureAwait(false);
             await dispatcher.StartAsync(stopping).ConfigureAwait(false);
             Subscribe();
+            creating = Writer?.CreatePostponedAsync(ending.Token) ?? creating;
             TimeSpan wait = TimeSpan.Zero;
             while (true)
             {
@@ -77,7 +83,7 @@ internal sealed class PollLoop<TKey, TValue>(
             _health.Stop();
             await ending.CancelAsync().ConfigureAwait(false);
             await CloseAsync(stopping.IsCancellationRequested ? DrainReason.Shutdown : DrainReason.Handover).ConfigureAwait(false);
-            await sweeping.ConfigureAwait(false);
+            await Task.WhenAll(sweeping, creating).ConfigureAwait(false);
         }
     }
 
@@ -108,6 +114,7 @@ internal sealed class PollLoop<TKey, TValue>(
         }
         else
         {
+            _subscribedVersion = failureTopics.Version;
             consumer.Subscribe([.. context.Service.Topics, .. failureTopics.Read, .. failureTopics.Retired], this);
         }
     }
@@ -155,6 +162,11 @@ internal sealed class PollLoop<TKey, TValue>(
 
     private async Task PollAsync(TimeSpan wait, CancellationToken stopping)
     {
+        if (_subscribedVersion != failureTopics.Version)
+        {
+            Subscribe();
+        }
+
         LeaveDeletedTopics();
         ApplyPauses();
         ConsumerRecords<TKey, TValue> records = await consumer.PollAsync(wait, stopping).ConfigureAwait(false);

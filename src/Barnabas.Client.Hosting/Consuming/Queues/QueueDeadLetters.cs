@@ -79,7 +79,7 @@ internal sealed class QueueDeadLetters(QueueServiceOptions queue, FailureTopics 
     {
         try
         {
-            for (int attempt = 1; !_isReady; attempt++)
+            for (int attempt = 1; !_isReady || topics.Postponed.Count > 0; attempt++)
             {
                 await Task.Delay(TimeSpan.FromSeconds(Math.Min(attempt, MaxBackoff.TotalSeconds)), context.Time, stopping).ConfigureAwait(false);
                 string[] before = Redrives;

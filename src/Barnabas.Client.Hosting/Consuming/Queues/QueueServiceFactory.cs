@@ -31,6 +31,7 @@ internal static class QueueServiceFactory
             RetryPauseMax = queue.RetryPauseMax,
             RetryIf = queue.RetryIf,
             DeadLetters = queue.DeadLetters != false,
+            DeadLetterRetention = queue.DeadLetterRetention,
             SlowHandlerThreshold = queue.SlowHandlerThreshold,
             StallTime = queue.StallTime,
             SweepInterval = queue.SweepInterval,
@@ -110,6 +111,7 @@ internal static class QueueServiceFactory
             throw new ClientConfigurationException(fault);
         }
 
+        ConsumerServiceRules.CheckDeadLetterRetention(queue.DeadLetterRetention);
         ConsumerServiceRules.CheckHandlerTimeout(queue.HandlerTimeout);
         ConsumerServiceRules.CheckSlowHandlerThreshold(queue.SlowHandlerThreshold);
     }
