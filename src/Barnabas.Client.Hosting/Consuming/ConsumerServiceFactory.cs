@@ -8,6 +8,7 @@ using Barnabas.Client.Hosting.Consuming.Scheduling;
 using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Producing.Transactions;
+using Barnabas.Client.Tables.Writing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -82,8 +83,12 @@ internal sealed class ConsumerServiceFactory(
         var resets = new ServiceResets(topics, context);
         var consumer = new KafkaConsumer<TKey, TValue>(context.Consumer with { OnRead = bytes.Keep, ResetPolicy = resets });
         var commits = new ServiceCommits<TKey, TValue>(consumer, transactions, context);
-        var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, timesBatches, context);
-        return new(consumer, dispatcher, commits, resets, topics, listener, context);
+        ServiceTables? tables = transactions is null ? null : TablesOf(consumer, context);
+        var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, timesBatches, context)
+        {
+            Tables = tables,
+        };
+        return new(consumer, dispatcher, commits, resets, topics, listener, context) { Tables = tables };
     }
 
     private PollLoop<byte[]?, byte[]?> RecordLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)
@@ -118,9 +123,13 @@ internal sealed class ConsumerServiceFactory(
         var dispatcher = new BatchDispatcher<byte[]?, byte[]?>(consumer, bytes, commits, transactions, _ => handler, null, timesBatches: false, context)
         {
             DeadLetters = handler,
+            Tables = TablesOf(consumer, context),
         };
-        return new(consumer, dispatcher, commits, resets, topics, listener, context) { Writer = writer };
+        return new(consumer, dispatcher, commits, resets, topics, listener, context) { Writer = writer, Tables = dispatcher.Tables };
     }
+
+    private ServiceTables TablesOf<TKey, TValue>(KafkaConsumer<TKey, TValue> consumer, ServiceContext context) =>
+        new([.. services.GetServices<ISharedTable>()], () => consumer.Cluster.View.ClusterId, context);
 
     private static RecordDeserializer<TKey, TValue> DeserializerOf<TKey, TValue>(ConsumerOptions options) =>
         new(options.KeyDeserializer, options.ValueDeserializer, options.SchemaRegistry, options);

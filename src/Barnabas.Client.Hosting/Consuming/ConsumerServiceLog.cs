@@ -128,4 +128,7 @@ internal static partial class ConsumerServiceLog
 
     [LoggerMessage(30, LogLevel.Warning, "The topic {Topic} was refused, and is tried without the max.message.bytes of its source topic: {Reason}")]
     public static partial void SizeRefused(ILogger logger, string topic, string reason);
+
+    [LoggerMessage(90, LogLevel.Information, "{Reason}")]
+    public static partial void Repeated(ILogger logger, string reason);
 }

@@ -17,6 +17,7 @@ public static class KafkaTableServiceExtensions
         /// <summary>
         /// Adds a <see cref="KafkaTable{TKey, TValue}"/> for the whole application. The host starts its services once the table
         /// is ready, and stops if the table fails. The table is disposed with the container, so services can use it while they stop.
+        /// It takes part in the transactions of the host's exactly-once services.
         /// </summary>
         /// <param name="topic">The compacted topic.</param>
         /// <param name="configure">Changes the consumer's options, which begin as the application's defaults.</param>
@@ -65,6 +66,7 @@ public static class KafkaTableServiceExtensions
             KafkaTableOptions chosen = options ?? new KafkaTableOptions();
             services.AddKeyedSingleton(serviceKey, (provider, _) =>
                 new KafkaTable<TKey, TValue>(topic, configure(provider, ClientDefaults.Consumer(provider, section, serviceKey)), chosen));
+            services.AddSingleton(provider => provider.GetRequiredKeyedService<KafkaTable<TKey, TValue>>(serviceKey).Shared);
             return services.AddSingleton<IHostedService>(provider => TableService.Of(
                 provider.GetRequiredKeyedService<KafkaTable<TKey, TValue>>(serviceKey), chosen, provider.GetService<IHostApplicationLifetime>()));
         }

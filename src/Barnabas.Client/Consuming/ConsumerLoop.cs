@@ -283,15 +283,19 @@ internal sealed class ConsumerLoop(
     private Task LookUpCommittedAsync(List<(PartitionState State, int Version)> asked) => AskAsync(asked, async cancellation =>
     {
         TopicPartition[] partitions = [.. asked.Select(static a => a.State.Partition)];
-        var found = await committed.FetchAsync(partitions, member, cancellation).ConfigureAwait(false);
-        if (options.ResetPolicy is { } policy && policy.OnCommitted(partitions, found))
+
+        // A dead member's open transaction keeps the offsets of its partitions unknown for a minute. The other partitions go on.
+        HashSet<TopicPartition> unstable = [];
+        var found = await committed.FetchAsync(partitions, member, cancellation, unstable).ConfigureAwait(false);
+        if (options.ResetPolicy is { } policy && policy.OnCommitted([.. partitions.Except(unstable)], found))
         {
             policy.OnGroupOffsets(await committed.FetchAsync(null, member, cancellation).ConfigureAwait(false));
         }
 
         lock (assignment.Gate)
         {
-            positions.OnCommitted(asked, found, Now);
+            positions.OnCommitted(asked.FindAll(one => !unstable.Contains(one.State.Partition)), found, Now);
+            positions.OnUnanswered(asked.FindAll(one => unstable.Contains(one.State.Partition)), Now);
         }
     });
 

@@ -20,7 +20,7 @@ namespace Barnabas.Client.Producing;
 /// Sends records to a Kafka cluster. An application needs only one, shared by all its threads. Records are collected into batches by partition, which one loop
 /// sends; <see cref="DisposeAsync"/> sends the remaining ones. Thread-safe.
 /// </summary>
-public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, ICopyingProducer
+public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, ICopyingProducer, IWatchedProducer
 {
     private readonly ProducerOptions _options;
     private readonly RecordSerializer<TKey, TValue> _serializer;
@@ -38,6 +38,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
     private readonly ILogger _logger;
     private readonly UnnoticedFailures _unnoticed = new();
     private readonly CancellationTokenSource _closing = new();
+    private volatile ISendWatcher? _watcher;
     private int _isClosed;
 
     /// <summary>Creates a producer. Dispose it to send the records that are still buffered.</summary>
@@ -92,6 +93,8 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
     internal bool HasFailed => _loop.HasFailed;
 
     ClusterClient ICopyingProducer.Cluster => _cluster;
+
+    ISendWatcher? IWatchedProducer.Watcher { set => _watcher = value; }
 
     /// <inheritdoc/>
     public Task<RecordMetadata> SendAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellation = default)
@@ -164,6 +167,24 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         }
     }
 
+    void IWatchedProducer.Send(string topic, RecordScratch record, object? receiver)
+    {
+        TransactionManager transactions = RequireTransactions();
+        transactions.OnSend();
+        try
+        {
+            Task appending = Append(record, receiver, _accumulator.Topic(topic), isBounded: false, CancellationToken.None, out _);
+            using ThreadLoan? loan = appending.IsCompleted ? null : new ThreadLoan();
+            appending.GetAwaiter().GetResult();
+        }
+        catch (Exception failure)
+        {
+            transactions.OnUnsent(failure);
+            _metrics.OnUnsent();
+            throw;
+        }
+    }
+
     async Task ICopyingProducer.CopyAsync(ProducerRecord<byte[]?, byte[]?> record, CompressionCodec codec, CancellationToken cancellation)
     {
         ThrowIfClosed();
@@ -213,6 +234,7 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
     {
         TransactionManager transactions = RequireTransactions();
         TransactionHandle transaction = transactions.Begin();
+        TransactionStart.OnBegun(this);
         return new(new OneTransaction(this, transaction))
         {
             Phase = () => transactions.PhaseOf(transaction),
@@ -359,7 +381,11 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         copiedBytes = null;
         record.Check();
         TopicQueues topic = _accumulator.Topic(record.Topic);
-        RecordScratch serialized = _serializer.Serialize(record, cancellation, out ValueTask serializing);
+        ISendWatcher? watcher = _watcher is { } any && any.Watches(record.Topic) ? any : null;
+        ValueTask serializing = default;
+        RecordScratch serialized = watcher is null
+            ? _serializer.Serialize(record, cancellation, out serializing)
+            : _serializer.SerializeNow(record, cancellation);
         if (!serializing.IsCompleted)
         {
             return QueueAsync(serialized, receiver, topic, serializing.AsTask(), isBounded, cancellation);
@@ -368,19 +394,27 @@ public sealed class KafkaProducer<TKey, TValue> : IKafkaProducer<TKey, TValue>, 
         try
         {
             serializing.GetAwaiter().GetResult();
-            if (_appender.TryAppend(serialized, receiver, topic))
-            {
-                return Task.CompletedTask;
-            }
-
-            RecordScratch copy = serialized.Copy();
-            copiedBytes = copy.Capacity;
-            return QueueAsync(copy, receiver, topic, Task.CompletedTask, isBounded, cancellation);
+            receiver = watcher is null ? receiver : watcher.OnSend(record.Topic, serialized, receiver);
+            return Append(serialized, receiver, topic, isBounded, cancellation, out copiedBytes);
         }
         finally
         {
             serialized.IsInUse = false;
         }
+    }
+
+    /// <summary>Puts a serialized record into the buffer, or queues a copy of it.</summary>
+    private Task Append(RecordScratch record, object? receiver, TopicQueues topic, bool isBounded, CancellationToken cancellation, out int? copiedBytes)
+    {
+        copiedBytes = null;
+        if (_appender.TryAppend(record, receiver, topic))
+        {
+            return Task.CompletedTask;
+        }
+
+        RecordScratch copy = record.Copy();
+        copiedBytes = copy.Capacity;
+        return QueueAsync(copy, receiver, topic, Task.CompletedTask, isBounded, cancellation);
     }
 
     private Task QueueAsync(RecordScratch record, object? receiver, TopicQueues topic, Task serializing, bool isBounded, CancellationToken cancellation)

@@ -16,6 +16,7 @@ internal sealed class RecordSerializer<TKey, TValue> : IDisposable
 {
     private readonly ThreadLocal<RecordScratch> _scratch = new(static () => new());
     private readonly TimeProvider _time;
+    private readonly long _maxBlockMs;
     private readonly ISerializer<TKey>? _keys;
     private readonly ISerializer<TValue>? _values;
     private readonly IAsyncSerializer<TKey>? _asyncKeys;
@@ -29,6 +30,7 @@ internal sealed class RecordSerializer<TKey, TValue> : IDisposable
     public RecordSerializer(ProducerOptions options)
     {
         _time = options.Time;
+        _maxBlockMs = Math.Min(options.MaxBlockMs, int.MaxValue);
         ISerializer? keys = IWarningSerializer.Bind(options.KeySerializer, options.Logging);
         ISerializer? values = IWarningSerializer.Bind(options.ValueSerializer, options.Logging);
         _asyncKeys = SchemaRegistryBindings.Connect(keys, options.SchemaRegistry, options) as IAsyncSerializer<TKey>;
@@ -90,6 +92,33 @@ internal sealed class RecordSerializer<TKey, TValue> : IDisposable
         {
             scratch.IsInUse = false;
             throw;
+        }
+    }
+
+    /// <summary>Like <see cref="Serialize"/>, but blocks for an asynchronous serializer. The caller returns the buffer.</summary>
+    /// <exception cref="KafkaTimeoutException">The serializer has waited for <c>max.block.ms</c>.</exception>
+    public RecordScratch SerializeNow(ProducerRecord<TKey, TValue> record, CancellationToken cancellation)
+    {
+        RecordScratch scratch = Serialize(record, cancellation, out ValueTask serializing);
+        if (serializing.IsCompletedSuccessfully)
+        {
+            return scratch;
+        }
+
+        Task waiting = serializing.AsTask();
+        try
+        {
+            using var loan = new ThreadLoan();
+            waiting.WaitAsync(TimeSpan.FromMilliseconds(_maxBlockMs), _time, cancellation).GetAwaiter().GetResult();
+            return scratch;
+        }
+        catch (TimeoutException late) when (!waiting.IsCompleted)
+        {
+            throw new KafkaTimeoutException($"The serializer for {record.Topic} has waited for max.block.ms, which is {_maxBlockMs}.", late);
+        }
+        finally
+        {
+            scratch.IsInUse = waiting.IsCompletedSuccessfully;
         }
     }
 

@@ -6,6 +6,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Records;
 using Barnabas.Client.Tables.Content;
 using Barnabas.Client.Tables.Reading;
+using Barnabas.Client.Tables.Writing;
 
 namespace Barnabas.Client.Tables;
 
@@ -16,6 +17,11 @@ namespace Barnabas.Client.Tables;
 /// <remarks>
 /// The members of the dictionary throw an <see cref="InvalidOperationException"/> until the table is ready, and a
 /// <see cref="KafkaException"/> once it has failed. All callers share the keys and values, so nobody may change them.
+/// <para>
+/// In a handler of an exactly-once service, the table takes part in the transaction: the members of the dictionary also show what
+/// that transaction and the earlier ones have written to the topic. There, a look-up takes a lock. No other code sees an
+/// uncommitted write.
+/// </para>
 /// </remarks>
 /// <typeparam name="TKey">Must compare by value. <c>byte[]</c> and <c>ReadOnlyMemory&lt;byte&gt;</c> compare by content here.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>
@@ -25,6 +31,7 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     private readonly ConsumerOptions _consumer;
     private readonly TableState<TKey, TValue> _state;
     private readonly TableLoop<TKey, TValue> _loop;
+    private readonly SharedTable<TKey, TValue> _shared;
 
     /// <param name="topic">The table waits for the topic if it does not exist.</param>
     /// <param name="consumer">
@@ -43,6 +50,7 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
         _consumer = consumer;
         _state = new(topic, options, consumer.Time);
         _loop = new(topic, consumer, options, _state);
+        _shared = new(topic, _state, new(topic, consumer, options, _loop.Deserializers), options.MaxBytes);
     }
 
     public string Topic { get; }
@@ -51,16 +59,24 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     public KafkaTableStatus Status => _state.Status;
 
     /// <summary>The number of keys, including those whose value cannot be read.</summary>
-    public int Count => _state.Content.Count;
+    public int Count => Handler?.Use.Count() ?? _state.Content.Count;
 
     /// <summary>All keys, including those whose value cannot be read.</summary>
-    public IEnumerable<TKey> Keys => _state.Content.Rows.Select(static row => row.Key);
+    public IEnumerable<TKey> Keys => Rows.Select(static row => row.Key);
 
     /// <inheritdoc cref="GetEnumerator"/>
-    public IEnumerable<TValue> Values => _state.Content.Rows.Select(static row => row.Read());
+    public IEnumerable<TValue> Values => Rows.Select(static row => row.Read());
 
     /// <summary>Completes when the table has stopped: with the failure, or with null after its disposal.</summary>
     internal Task<KafkaException?> Stopped => _state.Stopped;
+
+    internal ISharedTable Shared => _shared;
+
+    /// <summary>Null unless the caller is a handler whose transaction can write to the topic.</summary>
+    private (TableTransaction Transaction, TableUse<TKey, TValue> Use)? Handler =>
+        TableTransaction.Current is { } transaction && _shared.UseIn(transaction) is { } use ? (transaction, use) : null;
+
+    private IEnumerable<Row<TKey, TValue>> Rows => Handler is var (transaction, use) ? use.Rows(transaction) : _state.Content.Rows;
 
     /// <exception cref="KeyNotFoundException">The table does not have the key.</exception>
     /// <exception cref="RecordDeserializationException">The key's latest value cannot be read.</exception>
@@ -69,12 +85,12 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
         : throw new KeyNotFoundException($"The table of {Topic} does not have the key '{key}'.");
 
     /// <summary>Also true if the key's value cannot be read.</summary>
-    public bool ContainsKey(TKey key) => _state.Content.Find(key) is not null;
+    public bool ContainsKey(TKey key) => Find(key) is not null;
 
     /// <exception cref="RecordDeserializationException">The key's latest value cannot be read.</exception>
     public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value)
     {
-        Row<TKey, TValue>? row = _state.Content.Find(key);
+        Row<TKey, TValue>? row = Find(key);
         value = row is null ? default : row.Read();
         return row is not null;
     }
@@ -85,9 +101,34 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     /// </summary>
     /// <exception cref="RecordDeserializationException">The enumeration has reached a value that cannot be read.</exception>
     public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() =>
-        _state.Content.Rows.Select(static row => KeyValuePair.Create(row.Key, row.Read())).GetEnumerator();
+        Rows.Select(static row => KeyValuePair.Create(row.Key, row.Read())).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>
+    /// Sends a key's new value to the topic, in the transaction of the calling handler. The handler's look-ups show the value at
+    /// once, and other code sees it after the commit. Like a producer's <c>Send</c>, this blocks only for a full buffer, or for a
+    /// first request to the brokers or the schema registry.
+    /// </summary>
+    /// <param name="key">If the handler has also read this key, handlers of no other input partition may read and write it.</param>
+    /// <param name="value">A new object, and not a changed one from a look-up: an abort cannot undo such a change.</param>
+    /// <exception cref="InvalidOperationException">The caller is not a handler of a service with a <c>TransactionalProducer</c>.</exception>
+    /// <exception cref="ClientConfigurationException">The table lacks a <see cref="KafkaTableOptions.ValueSerializer"/> or a key's serializer.</exception>
+    /// <exception cref="ArgumentException">The table's deserializers cannot read back what its serializers have written.</exception>
+    /// <exception cref="KafkaException">The key belongs to another input partition, which stops the service. Or the send has failed.</exception>
+    public void Set(TKey key, TValue value)
+    {
+        var (transaction, use) = RequireHandler(key);
+        use.Send(transaction, key, _shared.Codec.Serialize(key, value));
+    }
+
+    /// <summary>Like <see cref="Set"/>, but sends a tombstone, whether or not the table has the key.</summary>
+    /// <inheritdoc cref="Set" path="/exception"/>
+    public void Remove(TKey key)
+    {
+        var (transaction, use) = RequireHandler(key);
+        use.Send(transaction, key, _shared.Codec.SerializeTombstone(key));
+    }
 
     /// <summary>
     /// Waits until the table has every record that the topic had when the table was created. That includes waiting for the
@@ -161,10 +202,29 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     }
 
     /// <summary>Stops reading and releases the content. Waits and later look-ups get an <see cref="ObjectDisposedException"/>.</summary>
-    public ValueTask DisposeAsync() => _loop.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _loop.DisposeAsync().ConfigureAwait(false);
+        _shared.Codec.Dispose();
+    }
 
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => Blocking.Dispose(this);
+
+    private Row<TKey, TValue>? Find(TKey key) => Handler is var (transaction, use) ? use.Find(transaction, key) : _state.Content.Find(key);
+
+    private (TableTransaction Transaction, TableUse<TKey, TValue> Use) RequireHandler(TKey key)
+    {
+        // Unoptimized code would box a struct to compare it with null.
+        if (!typeof(TKey).IsValueType && key is null)
+        {
+            throw new ArgumentNullException(nameof(key));
+        }
+
+        return Handler ?? throw new InvalidOperationException(
+            $"The table of {Topic} can be changed only by a running handler of a service that has a TransactionalProducer, and reads "
+                + "from the same cluster. Elsewhere, send the record with a producer.");
+    }
 
     private async Task WaitAsync(RecordMetadata? sent, CancellationToken cancellation)
     {

@@ -1,4 +1,5 @@
 using Barnabas.Client.Errors;
+using Barnabas.Client.Serialization;
 
 namespace Barnabas.Client.Tables;
 
@@ -8,6 +9,7 @@ public sealed record KafkaTableOptions
     /// <summary>
     /// The table fails if it grows beyond this size. Each key counts with the serialized size of its key and value, plus 100
     /// bytes. The objects may need more: a string takes twice its size in ASCII, and a table that reloads has two copies.
+    /// An exactly-once service pauses while its own writes that the table has yet to read take as much again.
     /// </summary>
     public long MaxBytes { get; init; } = 512 << 20;
 
@@ -27,6 +29,18 @@ public sealed record KafkaTableOptions
     /// look-up, and the health check fails until then.
     /// </summary>
     public bool DelaysHostStart { get; init; } = true;
+
+    /// <summary>
+    /// Writes the keys of <see cref="KafkaTable{TKey, TValue}.Set"/> and <see cref="KafkaTable{TKey, TValue}.Remove"/>. Needed only
+    /// if the table has a <c>KeyDeserializer</c>, which must read what this serializer writes.
+    /// </summary>
+    public ISerializer? KeySerializer { get; init; }
+
+    /// <summary>
+    /// Writes the values of <see cref="KafkaTable{TKey, TValue}.Set"/>. Needed only if the table has a <c>ValueDeserializer</c>,
+    /// which must read what this serializer writes.
+    /// </summary>
+    public ISerializer? ValueSerializer { get; init; }
 
     internal bool IsNearlyFull(long bytes) => bytes > 0.9 * MaxBytes;
 

@@ -4,6 +4,7 @@ using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Health;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Tables.Writing;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Barnabas.Client.Hosting.Consuming.Batches;
@@ -53,6 +54,9 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     private long _handlingSince = NotHandling;
     private volatile Trouble? _trouble;
 
+    /// <summary>Why a table has refused the last transaction. The records are not to blame, so the handler is not asked.</summary>
+    private Exception? _refusal;
+
     public RunningHandler? OldestHandler => Volatile.Read(ref _handlingSince) is not NotHandling and var since && _backlog is [var first, ..]
         ? context.Running(first, since, 2 * BatchSizer.Target)
         : null;
@@ -60,6 +64,9 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     public long? OldestTimestamp => _backlog.DistinctBy(static record => record.TopicPartition).Min(static record => (long?)record.Timestamp);
 
     public IDeadLetteringHandler<TKey, TValue>? DeadLetters { get; init; }
+
+    /// <summary>Null unless the service is exactly-once.</summary>
+    public ServiceTables? Tables { get; init; }
 
     private bool CanRepeat => !context.Abort.IsCancellationRequested && transactions is not { CanBegin: false };
 
@@ -125,13 +132,18 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         }
 
         _pause = TimeSpan.Zero;
+        if (_backlog.Count > 0 && Tables is { IsPaused: true })
+        {
+            return PollTimes.Busy;
+        }
+
         if (_backlog.Count > 0 && !context.Control.IsPaused && (_handedOut == 0 || context.IsMember()))
         {
             stopping.ThrowIfCancellationRequested();
             int count = _suspects > 0 ? 1 : _sizer.Size;
             if (Take(count) is { } batch)
             {
-                await HandleUnlessDownAsync(batch).ConfigureAwait(false);
+                await (Tables?.InTurnAsync(() => HandleUnlessDownAsync(batch), stopping) ?? HandleUnlessDownAsync(batch)).ConfigureAwait(false);
             }
 
             return TimeSpan.Zero;
@@ -227,11 +239,17 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     /// <summary>The handler's constructor and its <c>OnFailureAsync</c> may need the dependency too.</summary>
     private async Task HandleUnlessDownAsync(ConsumerRecords<TKey, TValue> batch)
     {
+        _refusal = null;
         try
         {
             await HandleAsync(batch).ConfigureAwait(false);
         }
-        catch (Exception failure) when (CanRepeat && context.Outages.Include(failure))
+        catch (Exception) when (CanRepeat && _refusal is RepeatException)
+        {
+            ConsumerServiceLog.Repeated(context.Logger, _refusal.Message);
+            Volatile.Write(ref _handlingSince, NotHandling);
+        }
+        catch (Exception failure) when (CanRepeat && _refusal is null && context.Outages.Include(failure))
         {
             PauseAfter(OnFailed(ref _aborts, failure));
             ConsumerServiceLog.DependencyDown(context.Logger, failure, batch[0].TopicPartition, batch[0].Offset, _pause);
@@ -252,7 +270,7 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             {
                 await RunAsync(handler, batch, late?.Token ?? context.Abort).ConfigureAwait(false);
             }
-            catch (Exception failure) when (CanRepeat)
+            catch (Exception failure) when (CanRepeat && _refusal is null)
             {
                 bool isLate = late is { IsCancellationRequested: true };
                 // A handler may also run transactions of its own.
@@ -319,7 +337,17 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     {
         Dictionary<TopicPartition, OffsetAndMetadata> offsets = OffsetsAfter(batch);
         TimeSpan elapsed = TimeSpan.Zero;
-        await context.Telemetry.RunAsync(batch, () => commits.CompleteAsync(TimeHandlerAsync, offsets, context.Abort)).ConfigureAwait(false);
+        using TableTransaction? writes = Tables?.Begin();
+        try
+        {
+            await context.Telemetry.RunAsync(batch, () => commits.CompleteAsync(TimeHandlerAsync, offsets, context.Abort)).ConfigureAwait(false);
+        }
+        finally
+        {
+            _refusal = writes?.Failure;
+        }
+
+        writes?.OnCommitted();
         Remove(batch.Count);
         if (elapsed > context.MaxPollInterval)
         {
@@ -344,13 +372,15 @@ internal sealed class BatchDispatcher<TKey, TValue>(
             Volatile.Write(ref _handlingSince, start);
             using var sends = HandlerSends.Begin();
             Task handling = timesBatches
-                ? HandlerTimeouts.RunAsync(
-                    context, $"the batch from {batch[0].TopicPartition}@{batch[0].Offset}", token => handler.HandleAsync(batch, token), cancellation)
-                : handler.HandleAsync(batch, cancellation);
+                ? HandlerTimeouts.RunAsync(context, $"the batch from {batch[0].TopicPartition}@{batch[0].Offset}", CallAsync, cancellation)
+                : CallAsync(cancellation);
             await handling.UnlessCancelledAsync(cancellation).ConfigureAwait(false);
             elapsed = context.Time.GetElapsedTime(start);
             _sizer.OnHandled(batch.Count, elapsed);
         }
+
+        Task CallAsync(CancellationToken token) =>
+            writes is null ? handler.HandleAsync(batch, token) : Tables!.HandleAsync(writes, transactions!.Watched, handler, batch, token);
     }
 
     /// <summary>Not the fault of the records: a broker has stopped, the group has rebalanced, or the batch was too large. Nothing of it was written.</summary>

@@ -4,6 +4,7 @@ using Barnabas.Client.Hosting.Consuming.Batches;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
 using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Producing;
+using Barnabas.Client.Tables.Writing;
 using Record = Barnabas.Client.Consuming.ConsumerRecord<byte[]?, byte[]?>;
 using RecordBatch = Barnabas.Client.Consuming.ConsumerRecords<byte[]?, byte[]?>;
 
@@ -30,6 +31,7 @@ internal sealed class DeadLetteringHandler<TKey, TValue>(
             cancellation.ThrowIfCancellationRequested();
             if (await ReadAsync(topics.Original(bytes)).ConfigureAwait(false) is { } record)
             {
+                TableTransaction.Current?.BeginCall(record.TopicPartition, isRedriven: record.TopicPartition != bytes.TopicPartition);
                 await handlers.HandleAsync(record, bytes: null, context, cancellation).ConfigureAwait(false);
             }
         }

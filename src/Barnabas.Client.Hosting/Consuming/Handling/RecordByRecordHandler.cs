@@ -1,6 +1,7 @@
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Polling;
+using Barnabas.Client.Tables.Writing;
 
 namespace Barnabas.Client.Hosting.Consuming.Handling;
 
@@ -14,6 +15,7 @@ internal sealed class RecordByRecordHandler<TKey, TValue>(HandlerTable<TKey, TVa
         foreach (ConsumerRecord<TKey, TValue> record in records)
         {
             cancellation.ThrowIfCancellationRequested();
+            TableTransaction.Current?.BeginCall(record.TopicPartition);
             await handlers.HandleAsync(record, bytes: null, context, cancellation).ConfigureAwait(false);
         }
     }

@@ -8,14 +8,18 @@ namespace Barnabas.Client.Hosting.Consuming.Polling;
 
 /// <summary>Lists the work that waits for a hosted consumer, in its dispatcher and in the brokers. Thread-safe.</summary>
 internal sealed class ConsumerBacklog<TKey, TValue>(
-    KafkaConsumer<TKey, TValue> consumer, IDispatcher<TKey, TValue> dispatcher, ServiceCommits<TKey, TValue> commits, ServiceContext context)
+    KafkaConsumer<TKey, TValue> consumer,
+    IDispatcher<TKey, TValue> dispatcher,
+    ServiceCommits<TKey, TValue> commits,
+    ServiceTables? tables,
+    ServiceContext context)
 {
     /// <summary>The consumer forgets them in a rebalance, and a fetch session repeats only those that change.</summary>
     private readonly ConcurrentDictionary<TopicPartition, long> _highWatermarks = [];
 
     public IEnumerable<WaitingWork> Waiting()
     {
-        List<WaitingWork> waiting = context.Control.IsPaused ? [] : [.. dispatcher.Waiting()];
+        List<WaitingWork> waiting = context.Control.IsPaused ? [] : [.. tables?.Waiting() ?? [], .. dispatcher.Waiting()];
         RunningHandler? oldest = dispatcher.OldestHandler;
         bool hasOnlyThreshold = context.Service is { SlowHandlerThreshold: not null, HasHandlerTimeout: false };
         waiting.AddRange(oldest?.AgainstLimits(hasOnlyThreshold, context.MaxPollInterval) ?? []);
@@ -35,13 +39,15 @@ internal sealed class ConsumerBacklog<TKey, TValue>(
 
     private WaitingWork? WorkIn(PartitionLag lag, RunningHandler? oldest)
     {
-        if (!lag.IsCurrent)
+        if (lag.Position < 0 && oldest is not null)
         {
             // A handler of batches keeps the consumer from polling, and a new partition is only fetched after a poll.
-            return new WaitingWork((lag.Partition, "fetch"), new Trouble(SilenceOf(lag.Partition)), lag.Position)
-            {
-                Limit = lag.Position < 0 ? oldest?.Threshold : null,
-            };
+            return RunningHandler.Behind(oldest, (lag.Partition, "fetch"), lag.Position);
+        }
+
+        if (!lag.IsCurrent)
+        {
+            return new WaitingWork((lag.Partition, "fetch"), new Trouble(SilenceOf(lag.Partition)), lag.Position);
         }
 
         if (lag.Position < lag.End)

@@ -40,12 +40,15 @@ internal sealed class PollLoop<TKey, TValue>(
     /// <summary>Null without dead letters.</summary>
     public FailureWriter? Writer { get; init; }
 
+    /// <summary>Null unless the service is exactly-once.</summary>
+    public ServiceTables? Tables { get; init; }
+
     /// <summary>Why the service makes no progress; null if it does, or has nothing to do. Thread-safe.</summary>
     public Trouble? Trouble => context.Control.IsPaused ? new("is paused") : _health?.Check();
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        var backlog = new ConsumerBacklog<TKey, TValue>(consumer, dispatcher, commits, context);
+        var backlog = new ConsumerBacklog<TKey, TValue>(consumer, dispatcher, commits, Tables, context);
         _health = new ServiceHealth(context, consumer.Cluster, [.. context.Service.Topics, .. failureTopics.Readable], backlog.Waiting, () => _trouble);
         _health.Start(stopping);
         using var threads = new ThreadReserve(context.Service.Concurrency);
@@ -68,6 +71,7 @@ internal sealed class PollLoop<TKey, TValue>(
                 wait = await TryPollAsync(wait, stopping).ConfigureAwait(false)
                     ? await dispatcher.DispatchAsync(stopping).ConfigureAwait(false)
                     : TimeSpan.Zero;
+                wait = Tables is { HasNewPartitions: true } && wait > PollTimes.Busy ? PollTimes.Busy : wait;
             }
         }
         catch (Exception failure) when (context.Abort.IsCancellationRequested)
@@ -90,6 +94,7 @@ internal sealed class PollLoop<TKey, TValue>(
     Task IConsumerRebalanceListener.OnPartitionsAssignedAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
         _assigned.UnionWith(partitions);
+        Tables?.OnAssigned(partitions, _assigned);
         ApplyPauses();
         return listener?.OnPartitionsAssignedAsync(partitions) ?? Task.CompletedTask;
     }
@@ -171,6 +176,7 @@ internal sealed class PollLoop<TKey, TValue>(
         ApplyPauses();
         ConsumerRecords<TKey, TValue> records = await consumer.PollAsync(wait, stopping).ConfigureAwait(false);
         dispatcher.Add(records);
+        Tables?.OnPolled(consumer.Positions);
         if (context.Service.DeadLetters && records.Count > 0)
         {
             foreach (var (partition, next) in records.NextOffsets)
@@ -213,7 +219,7 @@ internal sealed class PollLoop<TKey, TValue>(
         List<TopicPartition>? pause = null, resume = null;
         foreach (TopicPartition partition in _assigned)
         {
-            bool isWanted = !isPaused && dispatcher.Accepts(partition);
+            bool isWanted = !isPaused && dispatcher.Accepts(partition) && !AwaitsTables(partition);
             if (isWanted ? _paused.Remove(partition) : _paused.Add(partition))
             {
                 (isWanted ? resume ??= [] : pause ??= []).Add(partition);
@@ -232,6 +238,10 @@ internal sealed class PollLoop<TKey, TValue>(
 
         consumer.KeepFetched(_paused.Count == 0 ? FrozenSet<TopicPartition>.Empty : dispatcher.WaitingForWorkers(_paused));
     }
+
+    /// <summary>A redriven record needs the tables as the partition that it first came from does.</summary>
+    private bool AwaitsTables(TopicPartition partition) =>
+        Tables is { HasNewPartitions: true } && (Tables.IsNew(partition) || failureTopics.IsRead(partition.Topic));
 
     private async Task<IReadOnlyDictionary<TopicPartition, long>> ReplayAsync(DateTimeOffset from, CancellationToken stopping)
     {
@@ -272,6 +282,11 @@ internal sealed class PollLoop<TKey, TValue>(
             await commits.FlushAsync(Progress(), isClosing: false).ConfigureAwait(false);
         }
 
+        foreach (TopicPartition partition in partitions)
+        {
+            Tables?.OnReleased(partition, commits.OffsetOf(partition));
+        }
+
         dispatcher.Forget(partitions);
         commits.Forget(partitions);
         _assigned.ExceptWith(partitions);
@@ -291,6 +306,7 @@ internal sealed class PollLoop<TKey, TValue>(
         _isClosing = true;
         context.Control.Replays.Close();
         using (context)
+        using (Tables)
         {
             await using (dispatcher.ConfigureAwait(false))
             {

@@ -110,6 +110,9 @@ internal sealed class ServiceCommits<TKey, TValue>(KafkaConsumer<TKey, TValue> c
         }
     }
 
+    /// <summary>The last offset sent for a partition. In an exactly-once service, it is known to be committed.</summary>
+    public long? OffsetOf(TopicPartition partition) => _sent.GetValueOrDefault(partition)?.Offset;
+
     public void Forget(IReadOnlyCollection<TopicPartition> partitions)
     {
         foreach (TopicPartition partition in partitions)

@@ -13,6 +13,9 @@ internal sealed class ServiceTransactions(ITransactionalProducer producer, Servi
     /// <summary>False before the start, while the outcome of a transaction is unknown, and after a fatal error.</summary>
     public bool CanBegin { get; private set; }
 
+    /// <summary>The producer behind the last transaction; null if it is not one of this library.</summary>
+    public IWatchedProducer? Watched { get; private set; }
+
     public async Task StartAsync(CancellationToken cancellation)
     {
         await context.RetryAsync("start its transactions", () => producer.InitTransactionsAsync(cancellation), cancellation).ConfigureAwait(false);
@@ -25,7 +28,7 @@ internal sealed class ServiceTransactions(ITransactionalProducer producer, Servi
         Func<Task> work, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, Func<ConsumerGroupMetadata> group, CancellationToken cancellation)
     {
         CanBegin = false;
-        producer.BeginTransaction();
+        Watched = TransactionStart.Begin(producer);
         bool isCommitting = false;
         try
         {

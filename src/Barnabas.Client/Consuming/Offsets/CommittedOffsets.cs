@@ -184,15 +184,21 @@ internal sealed class CommittedOffsets(
     }
 
     /// <summary>The committed offsets. Partitions that have none are left out.</summary>
-    /// <remarks>Null asks for all offsets of the group, and does not wait for open transactions.</remarks>
+    /// <param name="partitions">Null asks for all offsets of the group, and does not wait for open transactions.</param>
+    /// <param name="member">Returns the consumer's identity in the group.</param>
+    /// <param name="cancellation">Cancels the retries.</param>
+    /// <param name="unstable">If given, receives the partitions whose offsets are in an open transaction, and the call does not wait for them.</param>
     public Task<Dictionary<TopicPartition, OffsetAndMetadata>> FetchAsync(
-        IReadOnlyCollection<TopicPartition>? partitions, Func<MemberIdentity> member, CancellationToken cancellation) =>
+        IReadOnlyCollection<TopicPartition>? partitions,
+        Func<MemberIdentity> member,
+        CancellationToken cancellation,
+        HashSet<TopicPartition>? unstable = null) =>
         WithCoordinatorAsync(
             async node =>
             {
                 MemberIdentity current = member();
                 using var answer = await cluster.AskAsync(node, ApiKey.OffsetFetch, version => Request(partitions, current, version), cancellation, LastVersionWithNames, isCoordination: true).ConfigureAwait(false);
-                return Read(answer.Response, answer.Version);
+                return Read(answer.Response, answer.Version, unstable);
             },
             cancellation);
 
@@ -249,8 +255,10 @@ internal sealed class CommittedOffsets(
             };
     }
 
-    private static (ErrorCode Error, Dictionary<TopicPartition, OffsetAndMetadata>? Committed) Read(OffsetFetchResponse response, short version)
+    private static (ErrorCode Error, Dictionary<TopicPartition, OffsetAndMetadata>? Committed) Read(
+        OffsetFetchResponse response, short version, HashSet<TopicPartition>? unstable)
     {
+        unstable?.Clear();
         Dictionary<TopicPartition, OffsetAndMetadata> committed = [];
         ErrorCode error = response.ErrorCode;
         if (version < FirstFetchVersionWithGroups)
@@ -286,6 +294,12 @@ internal sealed class CommittedOffsets(
 
         void Add(string topic, int partition, long offset, int epoch, string? metadata, ErrorCode partitionError)
         {
+            if (partitionError == ErrorCode.UnstableOffsetCommit && unstable is not null)
+            {
+                unstable.Add(new(topic, partition));
+                return;
+            }
+
             error = error == ErrorCode.None && partitionError != ErrorCode.UnknownTopicOrPartition ? partitionError : error;
             if (partitionError == ErrorCode.None && offset >= 0)
             {

@@ -174,14 +174,19 @@ internal sealed class PositionMachine(Assignment assignment, ConsumerOptions opt
         }
     }
 
-    /// <summary>The lookup failed, and is retried after a back-off. If the failure is not retriable, the next poll throws it.</summary>
-    public void OnFailure(IReadOnlyList<(PartitionState State, int Version)> asked, KafkaException failure, long nowMs)
+    /// <summary>The lookup has no result yet, and is repeated after a back-off.</summary>
+    public void OnUnanswered(IReadOnlyList<(PartitionState State, int Version)> asked, long nowMs)
     {
         foreach (PartitionState state in Ended(asked))
         {
             state.NotBeforeMs = nowMs + options.RetryBackoffMs;
         }
+    }
 
+    /// <summary>The lookup failed, and is retried after a back-off. If the failure is not retriable, the next poll throws it.</summary>
+    public void OnFailure(IReadOnlyList<(PartitionState State, int Version)> asked, KafkaException failure, long nowMs)
+    {
+        OnUnanswered(asked, nowMs);
         if (!failure.IsRetriable)
         {
             _failures.Add(failure);

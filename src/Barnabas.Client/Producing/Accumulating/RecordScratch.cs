@@ -102,6 +102,25 @@ internal sealed class RecordScratch : IBufferWriter<byte>
         WriteHeaders(record.Headers);
     }
 
+    /// <summary>Adds a header to a record that is serialized.</summary>
+    public void AddHeader(string key, byte[] value)
+    {
+        WriteHeader(new Header(key, value));
+        HeaderCount++;
+    }
+
+    /// <summary>Returns the headers as a consumer will get them, with those that a serializer has added; null if there are none.</summary>
+    public Headers? ReadHeaders()
+    {
+        Headers? headers = null;
+        for (int position = _headersStart; position < _length;)
+        {
+            (headers ??= new()).Add(Encoding.UTF8.GetString(ReadField(ref position)!), ReadField(ref position));
+        }
+
+        return headers;
+    }
+
     /// <summary>Returns a copy whose buffer is no larger than the record, for a record that has to wait.</summary>
     public RecordScratch Copy() => new(_bytes[.._length])
     {
@@ -182,12 +201,24 @@ internal sealed class RecordScratch : IBufferWriter<byte>
         HeaderCount = headers?.Count ?? 0;
         for (int i = 0; i < HeaderCount; i++)
         {
-            Header header = headers![i];
-            int size = Encoding.UTF8.GetByteCount(header.Key);
-            WriteVarint(size);
-            Advance(Encoding.UTF8.GetBytes(header.Key, GetSpan(size)));
-            WriteHeaderValue(header.Value, header.Value is null);
+            WriteHeader(headers![i]);
         }
+    }
+
+    private void WriteHeader(Header header)
+    {
+        int size = Encoding.UTF8.GetByteCount(header.Key);
+        WriteVarint(size);
+        Advance(Encoding.UTF8.GetBytes(header.Key, GetSpan(size)));
+        WriteHeaderValue(header.Value, header.Value is null);
+    }
+
+    private byte[]? ReadField(ref int position)
+    {
+        _ = Varint.TryRead(_bytes, ref position, out int size);
+        byte[]? field = size == Null ? null : _bytes[position..(position + size)];
+        position += Math.Max(0, size);
+        return field;
     }
 
     private void WriteVarint(int value) => _length += Varint.Write(GetSpan(Varint.MaxBytes32), value);

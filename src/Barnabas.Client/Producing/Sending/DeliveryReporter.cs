@@ -91,6 +91,11 @@ internal sealed class DeliveryReporter(Action<RecordMetadata, KafkaException?>? 
     private void Report(object? receiver, in RecordMetadata metadata, KafkaException? error)
     {
         interceptors?.Invoke(metadata, error);
+        for (; receiver is WatchedSend watched; receiver = watched.Receiver)
+        {
+            (watched.Partition, watched.Offset) = (metadata.Partition, metadata.Offset);
+        }
+
         if (receiver is TracedSend traced)
         {
             traced.End(metadata, error);

@@ -25,6 +25,9 @@ internal static class BuiltInSerialization
         Deserializers.OrNull(Deserializers.Guid),
     ];
 
+    /// <summary>Whether this is the deserializer that a type has without a configured one.</summary>
+    public static bool IsDefault<T>(IDeserializer<T> deserializer) => Array.IndexOf(AllDeserializers, deserializer) >= 0;
+
     /// <exception cref="ClientConfigurationException">
     /// The configured serializer is for another type, or none is configured and there is no built-in one for the type.
     /// </exception>

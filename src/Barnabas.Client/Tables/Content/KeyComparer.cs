@@ -7,6 +7,12 @@ internal sealed class KeyComparer : IEqualityComparer<byte[]>, IEqualityComparer
 
     public static IEqualityComparer<TKey> Of<TKey>() => Bytes as IEqualityComparer<TKey> ?? EqualityComparer<TKey>.Default;
 
+    /// <summary>Returns a key that stays the same even if its caller reuses a buffer.</summary>
+    public static TKey Keep<TKey>(TKey key) =>
+        typeof(TKey) == typeof(byte[]) ? (TKey)((byte[])(object)key!).Clone()
+        : typeof(TKey) == typeof(ReadOnlyMemory<byte>) ? (TKey)(object)new ReadOnlyMemory<byte>(((ReadOnlyMemory<byte>)(object)key!).ToArray())
+        : key;
+
     public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
 
     public bool Equals(ReadOnlyMemory<byte> x, ReadOnlyMemory<byte> y) => x.Span.SequenceEqual(y.Span);

@@ -29,6 +29,12 @@ internal sealed class Row<TKey, TValue>
     /// <summary>Whether another partition has had a later record of the key, even if that record is gone.</summary>
     public bool IsOutdated { get; set; }
 
+    /// <summary>The number of the input partition whose handlers read and write the key; 0 if none is known. Set before readers see the row.</summary>
+    public int Owner { get; set; }
+
+    /// <summary>Only the first write of an owner claims the key, so the later rows take the claim over.</summary>
+    public void InheritOwner(Row<TKey, TValue>? earlier) => Owner = Owner == 0 ? earlier?.Owner ?? 0 : Owner;
+
     /// <summary>Each caller gets an exception of its own, because throwing changes it.</summary>
     public TValue Read() => Failure is null ? Value : throw CopyOfFailure()!;
 

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Barnabas.Client.Tables.Content;
 
 /// <summary>
-/// The keys and values that follow from one reading of a topic. <see cref="Find"/>, <see cref="Count"/> and <see cref="Rows"/>
-/// are for any thread; everything else is for the one writer.
+/// The keys and values that follow from one reading of a topic. <see cref="Find"/>, <see cref="OwnerOf"/>, <see cref="Count"/> and
+/// <see cref="Rows"/> are for any thread; everything else is for the one writer.
 /// </summary>
 /// <remarks>
 /// Within a partition, a key's last record counts. Among partitions, the one with the latest timestamp does, and then that of
@@ -67,10 +67,14 @@ internal sealed class TableContent<TKey, TValue>
         return Visible(_index.Find(key!, _index.HashOf(key!)));
     }
 
+    /// <summary>The key's <see cref="Row{TKey, TValue}.Owner"/>, which a tombstone keeps too.</summary>
+    public int OwnerOf(TKey key) => _index.Find(key, _index.HashOf(key))?.Owner ?? 0;
+
     public void Apply(Row<TKey, TValue> row, long nowMs)
     {
         int hash = _index.HashOf(row.Key);
         Row<TKey, TValue>? old = _index.Find(row.Key, hash);
+        row.InheritOwner(old);
         if (old is null || (old.Partition == row.Partition && (_split.Count == 0 || !_split.ContainsKey(row.Key))))
         {
             row.PeakTimestamp = PeakOf(row, old);

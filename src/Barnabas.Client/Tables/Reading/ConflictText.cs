@@ -5,8 +5,6 @@ namespace Barnabas.Client.Tables.Reading;
 /// <summary>Describes the conflicts of a table's content for operators.</summary>
 internal static class ConflictText
 {
-    private const int MaxKeyLength = 100;
-
     /// <summary>Returns a clause that follows the table's name; null if there is no conflict.</summary>
     public static string? Of<TKey, TValue>(TableContent<TKey, TValue> content)
         where TKey : notnull
@@ -20,17 +18,8 @@ internal static class ConflictText
         IEnumerable<string> places = versions.OrderBy(static row => row.Partition).Select(
             static row => $"a {(row.IsTombstone ? "tombstone" : "value")} in partition {row.Partition} at offset {row.Offset}");
         return $"has {keys} whose outdated value in another partition has returned, or will return after compaction: "
-            + $"'{Abbreviate(TextOf(versions[0].Key))}' has {string.Join(" and ", places)}. Give all writers the same partitioner. "
+            + $"'{KeyText.Of(versions[0].Key)}' has {string.Join(" and ", places)}. Give all writers the same partitioner. "
             + "Then send a tombstone to each partition of such a key, and write the key again if it should have a value. "
             + "GetConflicts lists the keys";
     }
-
-    private static string TextOf(object key) => key switch
-    {
-        byte[] bytes => $"0x{Convert.ToHexString(bytes)}",
-        ReadOnlyMemory<byte> bytes => $"0x{Convert.ToHexString(bytes.Span)}",
-        _ => $"{key}".ReplaceLineEndings(" "),
-    };
-
-    private static string Abbreviate(string text) => text.Length > MaxKeyLength ? $"{text[..MaxKeyLength]}..." : text;
 }

@@ -22,10 +22,13 @@ internal sealed class Surveys(TimeProvider time) : IDisposable
     /// <summary>Why the last survey has failed; null if it has not.</summary>
     public KafkaException? Failure { get => _failure; set => _failure = value; }
 
-    /// <summary>Asks for a survey soon. Returns the number of the first round that begins after this call.</summary>
+    /// <summary>The number of the first round that begins after this moment.</summary>
+    public long NextRound => Interlocked.Read(ref _round) + 1;
+
+    /// <summary>Asks for a survey soon, and returns the <see cref="NextRound"/>.</summary>
     public long Request()
     {
-        long round = Interlocked.Read(ref _round) + 1;
+        long round = NextRound;
         _request.Signal();
         return round;
     }

@@ -36,7 +36,7 @@ internal sealed class TableLoad<TKey, TValue>(string topic, TopicSurvey first, l
     public bool? IsCompacted { get; private set; } = first.IsCompacted;
 
     /// <summary>Returns the table's failure if it has become too large.</summary>
-    public KafkaException? Apply(ConsumerRecords<Deserialized<TKey>, Deserialized<TValue>> records, long nowMs)
+    public KafkaException? Apply(ConsumerRecords<Deserialized<TKey>, Deserialized<TValue>> records, long nowMs, ITableFollower? follower = null)
     {
         int splitKeys = Content.SplitKeys;
         foreach (var record in records)
@@ -52,7 +52,9 @@ internal sealed class TableLoad<TKey, TValue>(string topic, TopicSurvey first, l
             }
             else
             {
-                Content.Apply(RowOf(record), nowMs);
+                Row<TKey, TValue> row = RowOf(record);
+                row.Owner = follower?.OwnerIn(record.Headers) ?? 0;
+                Content.Apply(row, nowMs);
             }
         }
 

@@ -45,6 +45,7 @@ internal sealed class TableLoop<TKey, TValue> : IAsyncDisposable
 
         var (keys, values) = new RecordDeserializer<TKey, TValue>(
             consumer.KeyDeserializer, consumer.ValueDeserializer, consumer.SchemaRegistry, consumer).Blocking;
+        Deserializers = (keys, values);
         _topic = topic;
         _options = options;
         _state = state;
@@ -68,6 +69,8 @@ internal sealed class TableLoop<TKey, TValue> : IAsyncDisposable
         _surveyor = new(topic, consumer, _logger);
         _running = OwnContext.Run(RunAsync);
     }
+
+    public (IDeserializer<TKey> Keys, IDeserializer<TValue> Values) Deserializers { get; }
 
     private Surveys Surveys => _state.Surveys;
 

@@ -27,6 +27,7 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
     private TableLoad<TKey, TValue>? _reading;
     private string? _reloadReason;
     private volatile KafkaException? _readFailure;
+    private volatile ITableFollower? _follower;
 
     /// <summary>Why a load that has reached the topic's end is not shown, as a clause.</summary>
     private volatile string? _holdReason;
@@ -35,6 +36,9 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
 
     /// <summary>Why the last poll has failed; null if the consumer has made progress since.</summary>
     public KafkaException? ReadFailure { get => _readFailure; set => _readFailure = value; }
+
+    /// <summary>Null until a service uses the table in its transactions.</summary>
+    public ITableFollower? Follower { get => _follower; set => _follower = value; }
 
     public Task<KafkaException?> Stopped => _stopped.Task;
 
@@ -119,16 +123,19 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
         }
     }
 
-    public Dictionary<TKey, IReadOnlyList<int>> GetConflicts()
+    /// <summary>Reads the content while it does not change.</summary>
+    public T Inspect<T>(Func<TableContent<TKey, TValue>, T> read)
     {
         lock (_gate)
         {
-            return Content.Conflicts.ToDictionary(
-                static versions => versions[0].Key,
-                static IReadOnlyList<int> (versions) => [.. versions.Select(static row => row.Partition).Order()],
-                KeyComparer.Of<TKey>());
+            return read(Content);
         }
     }
+
+    public Dictionary<TKey, IReadOnlyList<int>> GetConflicts() => Inspect(static content => content.Conflicts.ToDictionary(
+        static versions => versions[0].Key,
+        static IReadOnlyList<int> (versions) => [.. versions.Select(static row => row.Partition).Order()],
+        KeyComparer.Of<TKey>()));
 
     /// <summary>Returns a queue that begins with the present content.</summary>
     public ChangeQueue<TKey, TValue> Watch()
@@ -195,7 +202,9 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
         {
             TableLoad<TKey, TValue> load = _reading!;
             bool wasShown = _shown == load;
-            if (load.Apply(records, now.MonotonicMs) is { } tooLarge)
+
+            // The claims in a topic's history do not count, because keys move when their input gets more partitions.
+            if (load.Apply(records, now.MonotonicMs, wasShown ? Follower : null) is { } tooLarge)
             {
                 // Under the same lock, so that no wait succeeds for the record that was too much.
                 Stop(tooLarge);
@@ -213,6 +222,11 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
                 {
                     Show(load);
                 }
+            }
+
+            if (_shown == load)
+            {
+                Follower?.OnRead(records.NextOffsets, load.Progress.Complete?.Round ?? 0);
             }
 
             if (_shown == load && _waiters.Count > 0)
