@@ -128,6 +128,33 @@ public sealed class LogMaintenanceTests : IDisposable
         int Rolled() => logs.Sum(static log => log.SegmentCount - 1);
     }
 
+    [Fact]
+    public void Late_records_in_many_logs_cost_few_notes_and_stay_for_their_retention()
+    {
+        const int Logs = 40;
+        const int Seconds = 20;
+        const int StepMs = 200;
+        using LogManager manager = Open();
+        var config = new LogConfig { KeepsLateRecords = true, RetentionMs = 10_000 };
+        PartitionLog[] logs = [.. Enumerable.Range(0, Logs).Select(i => Fill(manager, i, config, batches: 0))];
+        HashSet<(TopicPartition Partition, long TimeMs)> notes = [];
+
+        for (int step = 0; step < Seconds * 1000 / StepMs; step++)
+        {
+            foreach (PartitionLog log in logs)
+            {
+                log.Add(Batch.Of(1, _clock.Wall - Hour));
+                long notedMs = log.Arrivals.Last().TimeMs;
+                notes.Add((log.TopicPartition, notedMs));
+                Assert.InRange(notedMs - _clock.Wall, -config.RetentionMs / 100, PacedNotes.MaxDurationMs);
+            }
+
+            Tick(manager, StepMs);
+        }
+
+        Assert.InRange(notes.Count, Logs, Logs + PacedNotes.MaxAtOnce + (Seconds * PacedNotes.MaxPerSecond));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -81,6 +81,8 @@ internal sealed class LogDirectory
 
     internal PacedRolls Rolls { get; } = new();
 
+    internal PacedNotes ArrivalNotes { get; } = new();
+
     /// <summary>Makes the maintenance loop look at the strays before the next retention check.</summary>
     internal bool HasUntrimmedStray
     {

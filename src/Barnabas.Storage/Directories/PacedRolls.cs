@@ -7,7 +7,7 @@ namespace Barnabas.Storage.Directories;
 internal sealed class PacedRolls
 {
     public const int MaxPerSecond = 2;
-    public const int MaxAtOnce = 32;
+    public const int MaxAtOnce = 4;
 
     private readonly Lock _gate = new();
     private readonly Queue<Action> _waiting = new();

@@ -27,6 +27,11 @@ internal sealed class LogArrivals(LogState state)
 
     private ArrivalTimes Times => new(state.Notes.Arrivals);
 
+    /// <summary>How late a record may be without a note. Every record is a little late, and each note costs a sync of the directory.</summary>
+    private long ToleranceMs => state.Config.RetentionMs is >= 0 and long retentionMs
+        ? Math.Clamp(retentionMs / 100, MinToleranceMs, MaxToleranceMs)
+        : MaxToleranceMs;
+
     /// <summary>Returns the arrival of the local segment that has an offset. Call this after reading the records, which follow their note.</summary>
     public Arrival? Of(long offset)
     {
@@ -51,8 +56,7 @@ internal sealed class LogArrivals(LogState state)
             return null;
         }
 
-        // Every record is a little late, and each note costs a sync of the directory.
-        long toleranceMs = config.RetentionMs < 0 ? MaxToleranceMs : Math.Clamp(config.RetentionMs / 100, MinToleranceMs, MaxToleranceMs);
+        long toleranceMs = ToleranceMs;
 
         // Compaction may remove the one record that makes a batch look recent.
         bool isLate = config.IsCompacted || now - maxTimestamp > toleranceMs;
@@ -80,9 +84,11 @@ internal sealed class LogArrivals(LogState state)
     public long FirstOf(LogSegment active) =>
         NoteOf(active)?.From ?? Math.Max(active.FirstBatchTimestamp(), Times.TimeBelow(active.BaseOffset + 1));
 
-    /// <summary>Notes a time for the active segment, before the records are written.</summary>
+    /// <summary>Notes an arrival for the active segment, before the records are written.</summary>
+    /// <param name="timeMs">The time of the arrival.</param>
+    /// <param name="isCopied">False on a leader, whose note reaches into the future if the directory gets too many notes.</param>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public void Note(long timeMs)
+    public void Note(long timeMs, bool isCopied)
     {
         LogSegment active = state.Segments.Active;
 
@@ -94,7 +100,9 @@ internal sealed class LogArrivals(LogState state)
 
         LogNote? old = NoteOf(active);
         long fromMs = active.Size == 0 ? timeMs : old?.From ?? Math.Min(timeMs, active.Created);
-        state.Notes.Replace(old, LogNote.OfArrival(active.BaseOffset, fromMs, timeMs));
+        long durationMs = isCopied ? 0 : state.Home?.ArrivalNotes.TakeTurn(state.Context.Uptime) ?? 0;
+        long aheadMs = Math.Max(durationMs - ToleranceMs, 0);
+        state.Notes.Replace(old, LogNote.OfArrival(active.BaseOffset, fromMs, timeMs + aheadMs));
         _notedAt = state.LogEndOffset;
     }
 

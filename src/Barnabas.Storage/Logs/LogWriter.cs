@@ -254,7 +254,7 @@ internal sealed class LogWriter(LogState state, LogFlusher flusher, ResumePoints
 
             if (arrival is not null)
             {
-                state.Arrivals.Note(arrival.Value.TimeMs);
+                state.Arrivals.Note(arrival.Value.TimeMs, isCopied: origin == AppendOrigin.Replication);
                 flusher.OnNamesChanged();
             }
 
