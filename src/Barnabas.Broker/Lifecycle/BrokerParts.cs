@@ -170,7 +170,7 @@ internal sealed class BrokerParts
         if (isBroker)
         {
             parts.Add(new BalancerPart(node, links, metadata));
-            parts.Add(new TopicGrowthPart(node, metadata));
+            parts.Add(new TopicGrowthPart(node, metadata, storage.Logs));
         }
 
         var pushed = parts.Add(new ClientMetricsPart(node));

@@ -4,7 +4,10 @@ using Barnabas.Broker.Tests.ZooKeeperMode;
 using Barnabas.Broker.Topics;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Metadata.Images;
+using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using ConfigAlteration = Barnabas.Client.Administration.Configs.ConfigAlteration;
+using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
 
 namespace Barnabas.Broker.Tests.Topics;
 
@@ -134,13 +137,68 @@ public sealed class TopicGrowthTests
         await controller.IncrementalAlterConfigsAsync(TopicGrowth.Mark(Topic, mark));
 
         var usual = new CreateTopicsRequest.CreatableTopic { ReplicationFactor = 3 };
-        string? step = TopicGrowth.Next(topic, usual, controller.Image) switch
+        string? step = TopicGrowth.Next(topic, usual, controller.Image, new TopicGrowth.Budget(1, static _ => 0)) switch
         {
             TopicGrowth.Step.Reassign grow => $"{grow.Request.Topics[0].Partitions[0].Replicas!.Distinct().Count()} replicas",
             TopicGrowth.Step.Configure configure => $"mark {configure.Request.Resources[0].Configs[0].Value}",
             _ => null,
         };
         Assert.Equal(expected, step);
+    }
+
+    [Theory]
+    [InlineData(0, 6, 0)]
+    [InlineData(20, 2, 80)]
+    [InlineData(500, 1, 1000)]
+    public async Task Step_copies_what_fits_into_the_budget_or_one_partition(long size, int partitions, long bytes)
+    {
+        var controller = new InMemoryController();
+        TopicImage topic = controller.Create(Topic, partitions: 6);
+        controller.Start(2);
+        controller.Start(3);
+        await controller.IncrementalAlterConfigsAsync(TopicGrowth.Mark(Topic, 1));
+
+        var usual = new CreateTopicsRequest.CreatableTopic { ReplicationFactor = 3 };
+        var step = TopicGrowth.Next(topic, usual, controller.Image, new TopicGrowth.Budget(100, _ => size));
+
+        var grow = Assert.IsType<TopicGrowth.Step.Reassign>(step);
+        Assert.Equal((partitions, bytes), (grow.Request.Topics[0].Partitions.Count, grow.Bytes));
+    }
+
+    [Fact]
+    public async Task Internal_topic_waits_for_the_throttle_and_goes_on_when_that_is_raised()
+    {
+        await using var site = await QuorumSite.StartAsync();
+        var log = new LogLines();
+        KafkaBroker first = await site.StartBrokerAsync(
+            1,
+            settings: ["transaction.state.log.num.partitions=3", "barnabas.balancer.throttle=1"],
+            adjust: options => options with { Logging = log });
+        foreach (string id in new[] { "a", "b", "c" })
+        {
+            // These ids belong to different partitions.
+            await Wait.UntilAsync(async () =>
+            {
+                await ZooKeeperSite.CallAsync(first, new FindCoordinatorRequest { Key = id, KeyType = 1 }, 3);
+                var request = new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 60_000 };
+                return (await ZooKeeperSite.CallAsync(first, request, 1)).ErrorCode == ErrorCode.None;
+            });
+        }
+
+        await site.StartBrokerAsync(2);
+        await log.LineAsync("now gets 2 replicas for 1 of its partitions");
+        await QuorumSite.UntilAsync(() => InSyncOfEach()[0] == 2);
+        Assert.Equal([2, 1, 1], InSyncOfEach());
+
+        await using var admin = ZooKeeperSite.AdminOf(first);
+        var raised = new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
+        {
+            [ConfigResource.AllBrokers] = [ConfigAlteration.Set("barnabas.balancer.throttle", "1000000")],
+        };
+        (await admin.IncrementalAlterConfigsAsync(raised)).EnsureSuccess();
+        await QuorumSite.UntilAsync(() => InSyncOfEach() is [2, 2, 2]);
+
+        int[] InSyncOfEach() => [.. first.Image.Topics.Find(Topic)!.Partitions.Select(static partition => partition.Isr.Length)];
     }
 
     private static int InSync(KafkaBroker broker, string topic) =>

@@ -26,7 +26,8 @@ internal static class TopicGrowth
     /// <param name="topic">The topic as it is.</param>
     /// <param name="usual">The topic as a cluster with enough brokers would create it.</param>
     /// <param name="image">The metadata.</param>
-    public static Step? Next(TopicImage topic, CreateTopicsRequest.CreatableTopic usual, MetadataImage image)
+    /// <param name="budget">How much one step may copy.</param>
+    public static Step? Next(TopicImage topic, CreateTopicsRequest.CreatableTopic usual, MetadataImage image, Budget budget)
     {
         if (MarkOf(topic.Name, image) is not { } given
             || topic.Partitions.Any(static partition => !partition.AddingReplicas.IsEmpty || !partition.RemovingReplicas.IsEmpty))
@@ -51,7 +52,7 @@ internal static class TopicGrowth
                 .Where(static broker => broker is { Fenced: false, InControlledShutdown: false, TakesNewReplicas: true }),
         ];
         int wanted = Math.Min(usual.ReplicationFactor, brokers.Length);
-        return wanted > given ? Grow(topic, wanted, brokers) : null;
+        return wanted > given ? Grow(topic, wanted, brokers, budget) : null;
     }
 
     /// <summary>The brokers that are down while a growing topic is being copied to them.</summary>
@@ -59,18 +60,25 @@ internal static class TopicGrowth
         ? []
         : [.. topic.Partitions.SelectMany(static partition => partition.AddingReplicas).Distinct().Where(id => !image.Cluster.IsActive(id)).Order()];
 
-    private static Step.Reassign Grow(TopicImage topic, int wanted, BrokerRegistration[] brokers)
+    /// <summary>Extends as many partitions as fit into the budget, and at least one.</summary>
+    private static Step.Reassign Grow(TopicImage topic, int wanted, BrokerRegistration[] brokers, Budget budget)
     {
-        var partitions =
-            from index in Enumerable.Range(0, topic.Partitions.Length)
-            where topic.Partitions[index].Replicas.Length < wanted
-            select new AlterPartitionReassignmentsRequest.ReassignablePartition
+        List<AlterPartitionReassignmentsRequest.ReassignablePartition> partitions = [];
+        long bytes = 0;
+        foreach (var (index, partition) in topic.Partitions.Index().Where(one => one.Item.Replicas.Length < wanted))
+        {
+            long copies = budget.SizeOf(index) * (wanted - partition.Replicas.Length);
+            if (partitions.Count > 0 && bytes + copies > budget.MaxBytes)
             {
-                PartitionIndex = index,
-                Replicas = Extend([.. topic.Partitions[index].Replicas], index, wanted, brokers),
-            };
-        var request = new AlterPartitionReassignmentsRequest { Topics = [new() { Name = topic.Name, Partitions = [.. partitions] }] };
-        return new Step.Reassign(topic.Name, wanted, request);
+                break;
+            }
+
+            bytes += copies;
+            partitions.Add(new() { PartitionIndex = index, Replicas = Extend([.. partition.Replicas], index, wanted, brokers) });
+        }
+
+        var request = new AlterPartitionReassignmentsRequest { Topics = [new() { Name = topic.Name, Partitions = partitions }] };
+        return new Step.Reassign(topic.Name, wanted, bytes, request);
     }
 
     /// <summary>Prefers new racks, and spreads replicas and preferred leaders. Partition 0 keeps its first replica.</summary>
@@ -116,10 +124,14 @@ internal static class TopicGrowth
 
     private static int? NumberOf(string? text) => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : null;
 
+    /// <param name="MaxBytes">The bytes that one step may copy.</param>
+    /// <param name="SizeOf">Returns the bytes of a partition.</param>
+    internal sealed record Budget(long MaxBytes, Func<int, long> SizeOf);
+
     /// <summary>A request for the controller.</summary>
     internal abstract record Step(string Topic)
     {
-        public sealed record Reassign(string Topic, int Replicas, AlterPartitionReassignmentsRequest Request) : Step(Topic);
+        public sealed record Reassign(string Topic, int Replicas, long Bytes, AlterPartitionReassignmentsRequest Request) : Step(Topic);
 
         public sealed record Configure(string Topic, IncrementalAlterConfigsRequest Request) : Step(Topic);
     }

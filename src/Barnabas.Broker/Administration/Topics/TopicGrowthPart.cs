@@ -1,9 +1,11 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Controllers;
 using Barnabas.Broker.Metadata;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Publishing;
 using Barnabas.Metadata.Images;
 using Barnabas.Protocol.Errors;
+using Barnabas.Storage.Management;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Topics;
@@ -12,7 +14,7 @@ namespace Barnabas.Broker.Topics;
 /// Carries out the steps of <see cref="TopicGrowth"/> for the topics whose partition 0 has its first replica here. If several
 /// brokers did, one with old metadata could remove a replica again. Without a step to take, it has no timer. Thread-safe.
 /// </summary>
-internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart metadata)
+internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart metadata, LogManager logs)
     : BackgroundPart(node.NewTasks(node.Logging.CreateLogger<TopicGrowthPart>())), IMetadataPublisher
 {
     private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(10);
@@ -26,6 +28,9 @@ internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart met
     private bool _isRunning;
 
     public override IEnumerable<IMetadataPublisher> Subscribers => [metadata.Hosting.Before(this)];
+
+    /// <summary>Bytes per second.</summary>
+    private long Throttle => node.Current.Value.Get(BalancerConfigs.BalancerThrottle);
 
     public void OnMetadataChange(MetadataChange change)
     {
@@ -74,9 +79,12 @@ internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart met
             && image.Topics.Find(name) is { Partitions: [var first, ..] } topic
             && first.Replicas[0] == node.Id
             && InternalTopicSettings.Find(name, node.Current.Value) is { } usual
-                ? TopicGrowth.Next(topic, usual, image)
+                ? TopicGrowth.Next(topic, usual, image, new TopicGrowth.Budget(Throttle, index => SizeOf(name, index)))
                 : null;
     }
+
+    /// <summary>A topic that lacks replicas is usually on all of its brokers. Otherwise partition 0, which is here, stands in.</summary>
+    private long SizeOf(string topic, int partition) => (logs.Get(new(topic, partition)) ?? logs.Get(new(topic, 0)))?.Size ?? 0;
 
     private async Task RunAsync()
     {
@@ -88,12 +96,27 @@ internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart met
                 ErrorCode error = await Tasks.UntilStopping(SendAsync(step)).ConfigureAwait(false);
                 Report(step, error);
                 hasFailed |= error != ErrorCode.None;
+                if (error == ErrorCode.None && step is TopicGrowth.Step.Reassign reassign)
+                {
+                    await PaceAsync(reassign.Bytes).ConfigureAwait(false);
+                }
             }
 
             if (hasFailed)
             {
                 await Tasks.DelayAsync(Backoff).ConfigureAwait(false);
             }
+        }
+    }
+
+    /// <summary>Waits as long as a throttled copy would take. A change of the throttle applies within a second.</summary>
+    private async Task PaceAsync(long bytes)
+    {
+        while (bytes > 0 && !Tasks.IsStopping)
+        {
+            long rate = Throttle;
+            await Tasks.DelayAsync(TimeSpan.FromSeconds((double)Math.Min(bytes, rate) / rate)).ConfigureAwait(false);
+            bytes -= rate;
         }
     }
 
@@ -123,7 +146,7 @@ internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart met
     {
         if (error == ErrorCode.None && step is TopicGrowth.Step.Reassign reassign)
         {
-            LogGrowing(step.Topic, reassign.Replicas);
+            LogGrowing(step.Topic, reassign.Replicas, reassign.Request.Topics[0].Partitions.Count);
         }
         else if (error != ErrorCode.None && error != _lastErrors.GetValueOrDefault(step.Topic))
         {
@@ -133,8 +156,10 @@ internal sealed partial class TopicGrowthPart(NodeContext node, MetadataPart met
         _lastErrors[step.Topic] = error;
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Topic} was created for fewer brokers, and now gets {Replicas} replicas")]
-    private partial void LogGrowing(string topic, int replicas);
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "{Topic} was created for fewer brokers, and now gets {Replicas} replicas for {Partitions} of its partitions")]
+    private partial void LogGrowing(string topic, int replicas, int partitions);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

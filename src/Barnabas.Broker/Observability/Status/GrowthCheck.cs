@@ -18,7 +18,9 @@ internal sealed class GrowthCheck(TimeProvider time)
 
     public void OnChange(MetadataChange change)
     {
-        if (change.Delta.Cluster is not null || change.Delta.Topics?.ChangedTopics.Values.Any(static topic => topic.HasDefaultFactor) == true)
+        bool hasGrown = change.Delta.Topics?.ChangedTopics.Values
+            .Any(topic => topic.HasDefaultFactor || TopicGrowth.MarkOf(topic.Name, change.Image) is not null) == true;
+        if (change.Delta.Cluster is not null || hasGrown)
         {
             Volatile.Write(ref _lastActive, time.GetTimestamp());
         }
