@@ -27,13 +27,13 @@ public static class SchemaSerializers
         public static IAsyncSerializer<T?> Protobuf<T>(SchemaRegistryOptions? registry = null)
             where T : class, IMessage => new RegistrySerializer<T>(new ProtobufWriting<T>(), registry);
 
-        /// <summary>JSON by System.Text.Json, with a JSON Schema that is derived from the type.</summary>
+        /// <summary>JSON by System.Text.Json, with a JSON Schema that is derived from the type, or for <c>object</c> from each value's type.</summary>
         /// <remarks>
         /// <para>
         /// A derived schema is closed, so under <c>BACKWARD</c> a class can gain optional properties but lose none.
         /// Constructor parameters without a default are required, unless the options or an attribute may leave them
         /// out. Items may be null unless they are declared not to be. With <c>ReferenceHandler.Preserve</c>, the schema
-        /// allows anything.
+        /// allows anything. Such a schema is never registered for <c>object</c>, or after a version that checks records.
         /// </para>
         /// <para>
         /// An enum is written as its number, and a value's schema lists the members. Barnabas' registry then refuses a class in

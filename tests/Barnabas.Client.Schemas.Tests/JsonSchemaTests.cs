@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Serialization;
@@ -48,7 +49,7 @@ public sealed class JsonSchemaTests : IAsyncDisposable
 
         Assert.Equal("""{"Cents":5}"""u8.ToArray(), (await WriteAsync(serializer, new Cash(5)))[5..]);
         var refusal = await Assert.ThrowsAnyAsync<Exception>(() => WriteAsync(serializer, new Card(5, "visa")));
-        Assert.Contains("[JsonDerivedType(typeof(Card))]", refusal.Message);
+        Assert.Contains("[JsonDerivedType(typeof(Card), \"Card\")]", refusal.Message);
     }
 
     [Fact]
@@ -71,9 +72,84 @@ public sealed class JsonSchemaTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_serializer_of_object_uses_the_schema_of_each_value()
+    {
+        var any = Serializers.JsonSchema<object>(registry: Options);
+
+        Assert.Equal(await WriteAsync(Serializers.JsonSchema<First>(registry: Options), new("ann")), await WriteAsync<object>(any, new First("ann")));
+        Assert.Equal(2, (await WriteAsync<object>(any, new Optional("bob")))[4]);
+        await Assert.ThrowsAsync<KafkaException>(() => WriteAsync<object>(any, new Circle(1)));
+    }
+
+    [Fact]
+    public async Task A_derived_type_that_is_sent_as_object_fits_its_own_schema()
+    {
+        byte[] bytes = await WriteAsync<object>(Serializers.JsonSchema<object>(registry: Options), new Circle(1));
+
+        Assert.Equal("""{"Radius":1}"""u8.ToArray(), bytes[5..]);
+    }
+
+    [Fact]
+    public async Task A_serializer_of_object_registers_no_schema_that_allows_anything()
+    {
+        var any = Serializers.JsonSchema<object>(registry: Options);
+        foreach (object value in new[] { new object(), JsonElement.Parse("{}"), new JsonObject(), new Dictionary<string, object>() })
+        {
+            Assert.Contains("allows anything", (await Assert.ThrowsAsync<KafkaException>(() => WriteAsync(any, value))).Message);
+        }
+
+        Assert.Empty(await _registry.SubjectsAsync());
+    }
+
+    [Fact]
+    public async Task A_schema_that_allows_anything_replaces_none_that_checks_records()
+    {
+        var node = new JsonObject { ["Customer"] = "ann" };
+        await WriteAsync(Serializers.JsonSchema<First>(registry: Options), new("ann"));
+
+        var refusal = await Assert.ThrowsAsync<KafkaException>(() => WriteAsync<JsonNode>(Serializers.JsonSchema<JsonNode>(registry: Options), node));
+
+        Assert.Contains("allows anything", refusal.Message);
+        Assert.Equal(1, (await WriteAsync<object>(Serializers.JsonSchema<object>(registry: Options with { UseLatestVersion = true }), node))[4]);
+    }
+
+    [Fact]
+    public async Task An_application_may_begin_a_subject_with_such_a_schema() =>
+        Assert.Equal(1, (await WriteAsync<JsonNode>(Serializers.JsonSchema<JsonNode>(registry: Options), new JsonObject()))[4]);
+
+    [Theory]
+    [InlineData(JsonIgnoreCondition.Never, "Customer Cents Marked")]
+    [InlineData(JsonIgnoreCondition.WhenWritingDefault, "Customer Marked")]
+    public async Task A_reader_requires_what_the_derived_schema_requires(JsonIgnoreCondition omitted, string required)
+    {
+        var json = new JsonSerializerOptions { DefaultIgnoreCondition = omitted };
+        byte[] whole = await WriteAsync(Serializers.JsonSchema<Mixed>(json, Options), new("ann", 1, 2) { Settable = 3, Marked = "a" });
+        var version = await _registry.Client.GetVersionAsync("orders-value", 1, TestContext.Current.CancellationToken);
+        string[] names = [.. JsonNode.Parse(whole.AsSpan(5))!.AsObject().Select(static property => property.Key)];
+
+        Assert.Equal(required.Split(' '), JsonNode.Parse(version.Source.Text)!["required"]!.AsArray().GetValues<string>());
+        Assert.Equal(required.Split(' '), names.Where(IsUnreadableWithout));
+
+        bool IsUnreadableWithout(string name)
+        {
+            JsonObject rest = JsonNode.Parse(whole.AsSpan(5))!.AsObject();
+            rest.Remove(name);
+            byte[] bytes = [.. whole[..5], .. JsonSerializer.SerializeToUtf8Bytes(rest)];
+            return Record.Exception(() => Deserializers.JsonSchema<Mixed>(json).Deserialize(bytes, false, "orders", null)) is JsonException;
+        }
+    }
+
+    [Fact]
     public void Plain_json_is_unreadable() => Assert.Contains(
         "no schema id", Assert.Throws<InvalidDataException>(
             static () => Deserializers.JsonSchema<First>().Deserialize("{\"Customer\":\"a\"}"u8, false, "t", null)).Message);
+
+    private sealed record Mixed(string Customer, long Cents, int Quantity = 1)
+    {
+        public long Settable { get; set; }
+
+        public required string Marked { get; init; }
+    }
 
     private sealed record First(string Customer);
 

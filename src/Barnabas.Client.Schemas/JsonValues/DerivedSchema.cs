@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Barnabas.Client.Records.Serialization;
 using Barnabas.Schemas.Languages.Json;
 
 namespace Barnabas.Client.Schemas.JsonValues;
@@ -117,7 +118,7 @@ internal sealed class DerivedSchema
     private void WidenProperty(JsonPropertyInfo property, JsonNode schema)
     {
         bool mayBeCut = property.CustomConverter is null && MayBeCut(property.PropertyType);
-        if (MayBeLeftOut(property, property.IsGetNullable || mayBeCut)
+        if (JsonAbsence.MayBeLeftOut(property, property.IsGetNullable || mayBeCut)
             && schema.Parent?.Parent is JsonObject owner && owner["required"] is JsonArray required)
         {
             required.RemoveAll(name => (string?)name == property.Name);
@@ -149,27 +150,6 @@ internal sealed class DerivedSchema
     /// <summary>Whether a value of the type is written as null if it closes a cycle.</summary>
     private bool MayBeCut(Type type) =>
         CutsCycles && !type.IsValueType && _options.TryGetTypeInfo(type, out JsonTypeInfo? info) && info.Kind != JsonTypeInfoKind.None;
-
-    private bool MayBeLeftOut(JsonPropertyInfo property, bool mayBeNull)
-    {
-        var attribute = (property.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>();
-        bool ignoresReadOnly = property.AttributeProvider is FieldInfo ? _options.IgnoreReadOnlyFields : _options.IgnoreReadOnlyProperties;
-        if (property.Get is null || (attribute is null && (property.ShouldSerialize is not null || (property.Set is null && ignoresReadOnly))))
-        {
-            return true;
-        }
-
-#pragma warning disable SYSLIB0020 // Applications still set it.
-        var standard = _options.IgnoreNullValues ? JsonIgnoreCondition.WhenWritingNull : _options.DefaultIgnoreCondition;
-#pragma warning restore SYSLIB0020
-        return (attribute?.Condition ?? standard) switch
-        {
-            JsonIgnoreCondition.Never or JsonIgnoreCondition.WhenReading => false,
-            JsonIgnoreCondition.WhenWritingNull => mayBeNull,
-            JsonIgnoreCondition.WhenWritingDefault => mayBeNull || property.PropertyType.IsValueType,
-            _ => true,
-        };
-    }
 
     /// <summary>The items of a list or a dictionary may be null unless their declaration says otherwise.</summary>
     private void WidenItems(JsonNode schema, Type collection, NullabilityInfo? declared, int depth)

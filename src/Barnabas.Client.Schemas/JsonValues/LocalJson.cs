@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Barnabas.Client.Records.Serialization;
 using Barnabas.Client.Schemas.Registry;
 using Barnabas.Schemas.Languages;
@@ -22,6 +23,8 @@ internal sealed class LocalJson<T>(JsonValueSerializer<T>? json, string name, st
 
     public override string[] Saved => [name, text, withoutMembers, exported];
 
+    public override bool AllowsAnything => IsOpen(text);
+
     private ParsedSchema Own => field ??= Parse(text);
 
     private string[] EarlierNormalized =>
@@ -34,6 +37,10 @@ internal sealed class LocalJson<T>(JsonValueSerializer<T>? json, string name, st
 
     /// <summary>A producer that may not register the present schema goes on as in the earlier release.</summary>
     public override bool StandsFor(RemoteSchema registered) => EarlierNormalized.Contains(registered.Parsed.NormalizedText);
+
+    /// <summary>With <c>object</c>, the application has not chosen such a schema, and it would shut out the topic's classes.</summary>
+    public override bool MayFollow(SchemaSource? latest) =>
+        typeof(T) != typeof(object) && (latest is null || (latest.Type == SchemaType.Json && IsOpen(latest.Text)));
 
     public override bool Contradicts(RemoteSchema registered) => text != withoutMembers
         && Own.CheckReading(registered.Parsed).Any(IsOfEnum) && registered.Parsed.CheckReading(Own).Any(IsOfEnum);
@@ -53,6 +60,14 @@ internal sealed class LocalJson<T>(JsonValueSerializer<T>? json, string name, st
     }
 
     private static ParsedSchema Parse(string schema) => SchemaLanguages.Parse(SchemaType.Json, schema, []);
+
+    /// <summary>Whether every JSON object fits.</summary>
+    private static bool IsOpen(string schema) => JsonNode.Parse(schema, documentOptions: new() { MaxDepth = int.MaxValue }) switch
+    {
+        JsonObject keywords => keywords.All(static keyword => keyword.Key is "$schema" or "title" or "description"
+            || (keyword.Key == "type" && keyword.Value!.ToJsonString().Contains("\"object\"", StringComparison.Ordinal))),
+        var other => other?.GetValueKind() == JsonValueKind.True,
+    };
 
     private static bool IsOfEnum(Incompatibility reason) => reason.Rule == EnumMembers.Rule;
 }

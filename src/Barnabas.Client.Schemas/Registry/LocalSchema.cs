@@ -34,6 +34,12 @@ internal abstract class LocalSchema<T>
     /// <summary>Whether a version with another text was made from the same source as this schema.</summary>
     public virtual bool StandsFor(RemoteSchema registered) => false;
 
+    /// <summary>Whether the schema says nothing about a record, so that a subject would check nothing with it.</summary>
+    public virtual bool AllowsAnything => false;
+
+    /// <summary>Whether a schema that <see cref="AllowsAnything"/> may be registered after this version, or as the first one.</summary>
+    public virtual bool MayFollow(SchemaSource? latest) => true;
+
     /// <summary>Whether a version gives the same payload another meaning.</summary>
     public virtual bool Contradicts(RemoteSchema registered) => false;
 

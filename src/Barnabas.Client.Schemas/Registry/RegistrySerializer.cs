@@ -189,6 +189,11 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
                 return earlier;
             }
 
+            if (options.AutoRegisterSchemas && schema.AllowsAnything)
+            {
+                await RefuseErasingAsync(subject, schema, cancellation).ConfigureAwait(false);
+            }
+
             SchemaSource source = await schema.DescribeAsync(Registry, cancellation).ConfigureAwait(false);
             try
             {
@@ -204,6 +209,29 @@ internal sealed class RegistrySerializer<T> : IAsyncSerializer<T?>, IRegistryUse
                 throw;
             }
         });
+    }
+
+    /// <summary>A registry takes a schema that allows anything for a compatible change, and then refuses every narrower version.</summary>
+    private async Task RefuseErasingAsync(string subject, LocalSchema<T> schema, CancellationToken cancellation)
+    {
+        if (!await HasPresentAsync(subject, schema, cancellation).ConfigureAwait(false)
+            && !schema.MayFollow(await LatestAsync().ConfigureAwait(false)))
+        {
+            throw new InvalidSchemaException($"The schema of {schema.RecordName} allows anything, so the subject would check no record. "
+                + "Send a class with properties, or set use.latest.version to write with the subject's own schema.");
+        }
+
+        async Task<SchemaSource?> LatestAsync()
+        {
+            try
+            {
+                return (await Registry.Client.GetVersionAsync(subject, RegistryClient.Latest, cancellation).ConfigureAwait(false)).Source;
+            }
+            catch (RegistryException e) when (e.IsNotFound)
+            {
+                return null;
+            }
+        }
     }
 
     /// <summary>Registers a text that stands for the schema, or only looks it up.</summary>

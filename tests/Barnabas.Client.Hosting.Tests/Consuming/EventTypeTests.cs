@@ -69,7 +69,7 @@ public sealed class EventTypeTests(Cluster cluster)
     public async Task Skipping_covers_discriminators_but_no_malformed_record()
     {
         string[] malformed = ["""{"$type":"paid","cents":"x"}""", "{", """{"cents":5}"""];
-        string[] values = ["""{"$type":"lost"}""", """{"$type":"placed"}""", .. malformed, """{"$type":"paid","cents":5}"""];
+        string[] values = ["""{"$type":"lost"}""", """{"$type":"placed","item":"pen"}""", .. malformed, """{"$type":"paid","cents":5}"""];
         string topic = await SendAsync([.. values.Select(static value => ((string?)null, value))]);
         await using var service = new Instance(cluster.Kafka, _group)
         {

@@ -77,7 +77,8 @@ public sealed partial class JsonNameTests
     public void Names_in_another_style_match_at_any_depth_but_keys_stay()
     {
         const string Json = """
-            {"first_bill":{"total_amount":1},"all-bills":[null,{"total-amount":2}],"by_name":{"total_amount":{"TOTAL_AMOUNT":3}},
+            {"first_bill":{"customer":"a","total_amount":1},"all-bills":[null,{"customer":"b","total-amount":2}],
+             "by_name":{"total_amount":{"customer":"c","TOTAL_AMOUNT":3}},
              "last_place":{"row_number":4},"raw_data":{"total_amount":5},"other_data":{"first_bill":[]}}
             """;
 
@@ -128,14 +129,14 @@ public sealed partial class JsonNameTests
         Assert.ThrowsAny<JsonException>(() => Read(Deserializers.Json<Bill>(), json));
 
     [Theory]
-    [InlineData("""{"customer":"alice"}""", """{"customers":"alice"}""")]
-    [InlineData("""{"new":1,"customer":"alice"}""", """{"new":1,"other":"alice"}""")]
+    [InlineData("""{"customer":"alice","totalAmount":1}""", """{"customers":"alice"}""")]
+    [InlineData("""{"new":1,"customer":"alice","totalAmount":1}""", """{"new":1,"other":"alice"}""")]
     public void A_mismatch_that_begins_almost_like_the_sample_fails(string sample, string mismatch)
     {
         var reader = Deserializers.Json<Bill>();
         Read(reader, sample);
 
-        Assert.Throws<JsonException>(() => Read(reader, mismatch));
+        Assert.Contains("none of the properties", Assert.Throws<JsonException>(() => Read(reader, mismatch)).Message);
         Assert.Equal("alice", Read(reader, sample)?.Customer);
     }
 

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -8,9 +7,13 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Barnabas.Client.Records.Serialization;
 
-/// <summary>Reads what other frameworks write: names in any case, public fields, and numbers in quotes. Thread-safe.</summary>
+/// <summary>
+/// The metadata for reading. It accepts what other frameworks write: names in any case, public fields, and numbers in quotes. It also
+/// has the rules of <see cref="JsonAbsence"/> and <see cref="JsonSetters"/>. Thread-safe.
+/// </summary>
 internal static class AnyCaseJson
 {
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> ExactCopies = [];
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Copies = [];
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Originals = [];
 
@@ -22,27 +25,35 @@ internal static class AnyCaseJson
         return InAnyCase((options ?? JsonSerializerOptions.Default).GetTypeInfo(type));
     }
 
-    /// <summary>Changes only generated metadata, because other metadata may have been built by hand.</summary>
-    public static JsonTypeInfo Of(JsonTypeInfo type) =>
-        type is { IsReadOnly: true, Options.TypeInfoResolver: JsonSerializerContext } ? InAnyCase(type) : type;
+    /// <summary>Returns the same metadata if the application built it by hand.</summary>
+    public static JsonTypeInfo Of(JsonTypeInfo type) => JsonLossGuard.IsResolved(type) ? InAnyCase(type) : type;
 
-    /// <summary>The metadata that a result of this class replaces; null for any other.</summary>
+    /// <summary>The counterpart with the application's own rules for names; null if the metadata has those already.</summary>
     public static JsonTypeInfo? ExactOf(JsonTypeInfo type) =>
         Originals.TryGetValue(type.Options, out JsonSerializerOptions? exact) ? exact.GetTypeInfo(type.Type) : null;
 
-    private static JsonTypeInfo InAnyCase(JsonTypeInfo exact)
+    private static JsonTypeInfo InAnyCase(JsonTypeInfo given)
     {
+        JsonSerializerOptions exact = ExactCopies.GetValue(given.Options, CopyExactly);
         try
         {
-            return exact.Type == typeof(JsonObject) || exact.Options.PropertyNameCaseInsensitive
-                ? exact
-                : Copies.GetValue(exact.Options, Copy).GetTypeInfo(exact.Type);
+            return (given.Type == typeof(JsonObject) ? exact : Copies.GetValue(exact, Copy)).GetTypeInfo(given.Type);
         }
         catch (InvalidOperationException)
         {
-            // Two of its properties differ only in case.
-            return exact;
+            // Two of its members differ only in case.
+            return exact.GetTypeInfo(given.Type);
         }
+    }
+
+    private static JsonSerializerOptions CopyExactly(JsonSerializerOptions given)
+    {
+        var copy = new JsonSerializerOptions(given)
+        {
+            TypeInfoResolver = given.TypeInfoResolver?.WithAddedModifier(JsonAbsence.RequireParameters).WithAddedModifier(JsonSetters.Complete),
+        };
+        copy.MakeReadOnly();
+        return copy;
     }
 
     private static JsonSerializerOptions Copy(JsonSerializerOptions exact)
@@ -53,9 +64,9 @@ internal static class AnyCaseJson
             IncludeFields = true,
             NumberHandling = exact.NumberHandling | JsonNumberHandling.AllowReadingFromString,
 
-            // Otherwise the value of "T" would overwrite that of "t".
-            AllowDuplicateProperties = false,
-            TypeInfoResolver = exact.TypeInfoResolver?.WithAddedModifier(KeepKeysOfObjects).WithAddedModifier(UseHiddenSetters),
+            // Otherwise the value of "T" would overwrite that of "t". An application that ignores case has chosen that itself.
+            AllowDuplicateProperties = exact is { PropertyNameCaseInsensitive: true, AllowDuplicateProperties: true },
+            TypeInfoResolver = exact.TypeInfoResolver?.WithAddedModifier(KeepKeysOfObjects),
             Converters = { new ExactNodes<JsonNode>(), new ExactNodes<JsonArray>() },
         };
         copy.MakeReadOnly();
@@ -71,19 +82,6 @@ internal static class AnyCaseJson
             if (!property.IsExtensionData && property.PropertyType == typeof(JsonObject))
             {
                 property.CustomConverter ??= new ExactNodes<JsonObject>();
-            }
-        }
-    }
-
-    /// <summary>Fills public properties whose setter is not public. System.Text.Json writes them, but would read them as empty.</summary>
-    private static void UseHiddenSetters(JsonTypeInfo type)
-    {
-        foreach (JsonPropertyInfo property in type.Properties)
-        {
-            if (property is { Get: not null, Set: null, AttributeProvider: PropertyInfo { SetMethod.IsPublic: false } member }
-                && !member.IsDefined(typeof(JsonIgnoreAttribute)))
-            {
-                property.Set = member.SetValue;
             }
         }
     }

@@ -48,9 +48,11 @@ public static class Deserializers
         where T : struct => new OrNullDeserializer<T>(inner);
 
     /// <summary>JSON in UTF-8, with source-generated metadata, so that the application can be trimmed. Null on the wire is null.</summary>
+    /// <remarks>A value is unreadable if it lacks a constructor parameter that is not nullable and has no default.</remarks>
     public static IDeserializer<T?> Json<T>(JsonTypeInfo<T> type) => new JsonValueDeserializer<T>(AnyCaseJson.Of(type));
 
     /// <summary>JSON in UTF-8. Names match in any case, and without regard to <c>_</c> and <c>-</c>. Null on the wire is null.</summary>
+    /// <remarks>A value is unreadable if it lacks a constructor parameter that is not nullable and has no default.</remarks>
     [RequiresUnreferencedCode("Reflects over the type: pass a JsonTypeInfo if the application is trimmed.")]
     [RequiresDynamicCode("Reflects over the type: pass a JsonTypeInfo if the application is compiled ahead of time.")]
     public static IDeserializer<T?> Json<T>(JsonSerializerOptions? options = null) =>

@@ -10,7 +10,7 @@ namespace Barnabas.Client.Records.Serialization;
 
 /// <summary>
 /// Refuses to write an object, at any depth, of which System.Text.Json would leave out a part in silence: the properties that a
-/// derived type adds to the declared type, or public fields. Thread-safe.
+/// derived type adds to the declared type or to a collection, or public fields. Thread-safe.
 /// </summary>
 internal sealed class JsonLossGuard(JsonSerializerOptions given)
 {
@@ -22,8 +22,7 @@ internal sealed class JsonLossGuard(JsonSerializerOptions given)
     private readonly ConcurrentDictionary<(Type Actual, Type Declared), bool> _loses = [];
 
     /// <summary>Returns the same metadata if the application built it by hand.</summary>
-    public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T> type) =>
-        IsResolved(type) ? (JsonTypeInfo<T>)Copies.GetValue(type.Options, Copy).GetTypeInfo(type.Type) : type;
+    public static JsonTypeInfo Of(JsonTypeInfo type) => IsResolved(type) ? Copies.GetValue(type.Options, Copy).GetTypeInfo(type.Type) : type;
 
     /// <summary>Whether a copy of the type's options would give equivalent metadata.</summary>
     public static bool IsResolved(JsonTypeInfo type) => type.Options.IsReadOnly && Find(type.Options, type.Type) == type;
@@ -46,14 +45,16 @@ internal sealed class JsonLossGuard(JsonSerializerOptions given)
         : NamesOf(own).Except(HiddenBy(asDeclared)).Count() > NamesOf(asDeclared).Count;
 
     public static NotSupportedException Refusal(Type actual, Type declared) => new(
-        $"A {actual.Name} would lose properties if it were written as {declared.Name}. Add [JsonDerivedType(typeof({actual.Name}))] "
-        + $"to {declared.Name}, and check that {actual.Name} has the same JSON attributes. To leave a property out, give it [JsonIgnore].");
+        $"A {actual.Name} would lose properties if it were written as {declared.Name}. "
+        + $"Add [JsonDerivedType(typeof({actual.Name}), \"{actual.Name}\")] to {declared.Name}, and check that {actual.Name} has the "
+        + "same JSON attributes. To leave a property out, give it [JsonIgnore].");
 
     private static JsonSerializerOptions Copy(JsonSerializerOptions given)
     {
         var copy = new JsonSerializerOptions(given)
         {
-            TypeInfoResolver = given.TypeInfoResolver?.WithAddedModifier(new JsonLossGuard(given).Guard),
+            TypeInfoResolver = given.TypeInfoResolver?.WithAddedModifier(new JsonLossGuard(given).Guard)
+                .WithAddedModifier(JsonAbsence.KeepMeaningfulDefaults),
         };
         copy.MakeReadOnly();
         return copy;
@@ -65,8 +66,22 @@ internal sealed class JsonLossGuard(JsonSerializerOptions given)
         type.GetCustomAttribute<JsonPolymorphicAttribute>() is { UnknownDerivedTypeHandling: not JsonUnknownDerivedTypeHandling.FailSerialization }
         || type.GetInterfaces().Append(type.BaseType).OfType<Type>().Any(FallsBack);
 
+    /// <summary>An automatic property that can be set, and that the application has added to a collection.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Trimmed)]
+    private static PropertyInfo? AddedPropertyOf(Type collection) => Array.Find(
+        collection.GetProperties(PublicMembers),
+        static property => property.SetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true
+            && property.DeclaringType!.Namespace?.Split('.')[0] != nameof(System) && !property.IsDefined(typeof(JsonIgnoreAttribute)));
+
     private void Guard(JsonTypeInfo type)
     {
+        if (type.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary && AddedPropertyOf(type.Type) is { } added)
+        {
+            type.OnSerializing = _ => throw new NotSupportedException(
+                $"A {type.Type.Name} would lose its property {added.Name}, because JSON has only the items of a collection. Make the "
+                + "items a property of a class that is no collection. To leave the property out, give it [JsonIgnore].");
+        }
+
         if (type.Kind != JsonTypeInfoKind.Object)
         {
             return;

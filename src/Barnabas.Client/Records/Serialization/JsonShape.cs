@@ -16,10 +16,16 @@ internal sealed class JsonShape
     private readonly List<(string Discriminator, JsonShape Shape)> _derived = [];
     private readonly string? _discriminatorName;
 
+    /// <summary>The properties of the derived types without a discriminator, each with its type.</summary>
+    private readonly Dictionary<string, Type> _ofUnnamed = [];
+
     private JsonShape(JsonTypeInfo type, Dictionary<Type, JsonShape> built)
     {
         built[type.Type] = this;
+        Type = type.Type;
         Kind = type.Kind;
+        NeedsMatch = type.Properties.Any(IsRead) && !type.Properties.Any(static property => property.IsExtensionData);
+        MayComeOutEmpty = NeedsMatch && !type.Properties.Any(static property => property.IsRequired);
         _byName = new(type.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
         _discriminatorName = type.PolymorphismOptions?.TypeDiscriminatorPropertyName;
         Element = type.ElementType is { } element ? Find(element) : null;
@@ -39,6 +45,13 @@ internal sealed class JsonShape
             {
                 _derived.Add(($"{known.TypeDiscriminator}", shape));
             }
+            else if (known.TypeDiscriminator is null && JsonLossGuard.Find(type.Options, known.DerivedType) is { } unnamed)
+            {
+                foreach (JsonPropertyInfo property in unnamed.Properties.Where(static one => (one.Set ?? (object?)one.AssociatedParameter) is not null))
+                {
+                    _ofUnnamed[property.Name] = known.DerivedType;
+                }
+            }
         }
 
         // A converter reads its value by rules of its own.
@@ -51,7 +64,22 @@ internal sealed class JsonShape
         }
     }
 
+    public Type Type { get; }
+
     public JsonTypeInfoKind Kind { get; }
+
+    /// <summary>False for a type that has no properties, or takes any name.</summary>
+    public bool NeedsMatch { get; }
+
+    /// <summary>Whether System.Text.Json would accept an object of which no name matches.</summary>
+    public bool MayComeOutEmpty { get; }
+
+    /// <summary>Whether a derived type has no discriminator, so that it would be read as this type.</summary>
+    public bool HasUnnamedTypes => _ofUnnamed.Count > 0;
+
+    /// <summary>The shapes that the values directly inside this one can have.</summary>
+    public IEnumerable<JsonShape> Parts => _byName.Values.Select(static member => member.Value).Append(Element).OfType<JsonShape>()
+        .SelectMany(static part => part._derived.Select(static known => known.Shape).Append(part));
 
     /// <summary>The shape of a collection's elements, or of a dictionary's values.</summary>
     public JsonShape? Element { get; }
@@ -100,6 +128,19 @@ internal sealed class JsonShape
         }
 
         return this;
+    }
+
+    public JsonException Mismatch() => new($"The JSON object has none of the properties of {Type.Name}: {string.Join(", ", _byName.Keys)}. "
+        + "Check the type, or give its properties the writer's names with [JsonPropertyName].");
+
+    /// <param name="json">Is at a name that this shape does not have.</param>
+    public void RefuseNameOfUnnamedType(in Utf8JsonReader json)
+    {
+        if (HasUnnamedTypes && json.GetString() is { } name && _ofUnnamed.TryGetValue(name, out Type? owner))
+        {
+            throw new NotSupportedException($"A {owner.Name} would lose {name} if it were read as {Type.Name}. Read it as {owner.Name}, "
+                + $"or let writers name the type with [JsonDerivedType(typeof({owner.Name}), \"{owner.Name}\")].");
+        }
     }
 
     /// <summary>An ignored property has neither accessor.</summary>

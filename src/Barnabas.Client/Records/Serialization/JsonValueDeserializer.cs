@@ -9,13 +9,16 @@ namespace Barnabas.Client.Records.Serialization;
 /// <summary>Reads JSON as <paramref name="type"/>, which is <typeparamref name="T"/> or derives from it. Thread-safe.</summary>
 internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type) : IDeserializer<T?>
 {
-    private readonly JsonTwins? _twins = AnyCaseJson.ExactOf(type) is { } exact ? new JsonTwins(exact) : null;
+    /// <summary>For JSON in which case matters; null if <c>type</c> is exact itself.</summary>
+    private readonly JsonTypeInfo? _exact = AnyCaseJson.ExactOf(type);
 
     /// <summary>Made at first use, when metadata that was built by hand is complete.</summary>
     private JsonMismatchWatch Watch => field ??= new JsonMismatchWatch(type);
 
     /// <inheritdoc cref="Watch"/>
-    private JsonRespelling Respelling => field ??= new JsonRespelling(type);
+    private JsonNameMatcher Matcher => field ??= new JsonNameMatcher(type);
+
+    private JsonNameMatcher ExactMatcher => field ??= new JsonNameMatcher(_exact!);
 
     public T? Deserialize(ReadOnlySpan<byte> bytes, bool isNull, string topic, Headers? headers)
     {
@@ -24,22 +27,70 @@ internal sealed class JsonValueDeserializer<T>(JsonTypeInfo type) : IDeserialize
             return default;
         }
 
-        bytes = Respelling.Apply(TextFile.WithoutMark(bytes));
+        bytes = TextFile.WithoutMark(bytes);
+        if (Watch.Closed is not { } closed || Matcher.IsNeededFor(bytes) || Watch.Suspects(bytes))
+        {
+            return Read(Matcher.Apply(bytes));
+        }
+
+        if (closed == type)
+        {
+            return Read(bytes);
+        }
+
         try
         {
-            T? value = type is JsonTypeInfo<T> same ? JsonSerializer.Deserialize(bytes, same) : (T?)JsonSerializer.Deserialize(bytes, type);
-            Watch.Check(bytes, type.PolymorphismOptions is null ? null : value?.GetType());
+            return ReadAs(closed, bytes);
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException)
+        {
+            // If only an unknown name was in the way, more values will have it, and matching costs less than an exception.
+            T? value = Read(Matcher.Apply(bytes));
+            Watch.Closed = null;
             return value;
+        }
+    }
+
+    private static T? ReadAs(JsonTypeInfo contract, ReadOnlySpan<byte> bytes) =>
+        contract is JsonTypeInfo<T> same ? JsonSerializer.Deserialize(bytes, same) : (T?)JsonSerializer.Deserialize(bytes, contract);
+
+    /// <summary>Whether an object has names like <c>t</c> and <c>T</c>. Throws for malformed JSON.</summary>
+    private static bool HasTwins(Utf8JsonReader json)
+    {
+        Stack<HashSet<string>> objects = [];
+        while (json.Read())
+        {
+            switch (json.TokenType)
+            {
+                case JsonTokenType.StartObject:
+                    objects.Push(new HashSet<string>(StringComparer.OrdinalIgnoreCase));
+                    break;
+                case JsonTokenType.EndObject:
+                    objects.Pop();
+                    break;
+                case JsonTokenType.PropertyName when !objects.Peek().Add(json.GetString()!):
+                    return true;
+            }
+        }
+
+        return false;
+    }
+
+    private T? Read(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return ReadAs(type, bytes);
         }
         catch (JsonException failure) when (UnknownDiscriminatorOf(bytes) is { } name)
         {
             UnknownType.Mark(failure, name);
             throw;
         }
-        catch (Exception failure) when (failure is JsonException or InvalidOperationException && _twins?.AreIn(Open(bytes)) == true)
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException && _exact is not null && HasTwins(Open(bytes)))
         {
             // An InvalidOperationException comes from a converter that reads a type with such names.
-            return (T?)JsonSerializer.Deserialize(bytes, _twins.Exact);
+            return ReadAs(_exact, ExactMatcher.Apply(bytes));
         }
     }
 

@@ -5,8 +5,11 @@ using Barnabas.Client.Serialization;
 
 namespace Barnabas.Client.Records.Serialization;
 
-/// <summary>Serializes values as JSON. Reuses one writer per thread instead of allocating one per value. Thread-safe.</summary>
-internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> type) : ISerializer<T?>
+/// <summary>
+/// Writes JSON as <paramref name="type"/>, which is <typeparamref name="T"/> or derives from it. Reuses one writer per thread
+/// instead of allocating one per value. Thread-safe.
+/// </summary>
+internal sealed class JsonValueSerializer<T>(JsonTypeInfo type) : ISerializer<T?>
 {
     private readonly ThreadLocal<Utf8JsonWriter> _writers = new(() => new Utf8JsonWriter(Stream.Null, new JsonWriterOptions { SkipValidation = true, Encoder = type.Options.Encoder, Indented = type.Options.WriteIndented }));
 
@@ -18,7 +21,14 @@ internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> type) : ISerializer
         writer.Reset(target);
         try
         {
-            JsonSerializer.Serialize(writer, value!, type);
+            if (type is JsonTypeInfo<T> same)
+            {
+                JsonSerializer.Serialize(writer, value!, same);
+            }
+            else
+            {
+                JsonSerializer.Serialize(writer, value, type);
+            }
         }
         finally
         {

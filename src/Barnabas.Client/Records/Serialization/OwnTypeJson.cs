@@ -19,7 +19,7 @@ internal sealed class OwnTypeJson(JsonSerializerOptions given, Type declared) : 
     private readonly ConcurrentDictionary<Type, JsonTypeInfo> _chosen = [];
 
     /// <summary>Returns the same metadata unless a value could lose properties, or if the application built it by hand.</summary>
-    public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T> type) => (JsonTypeInfo<T>)Replacements.GetValue(
+    public static JsonTypeInfo Of(JsonTypeInfo type) => Replacements.GetValue(
         type, static type => IsResolved(type) && MayLoseProperties(type, seen: []) ? Replace(type) : type);
 
     public override bool CanConvert(Type typeToConvert) => typeToConvert == declared;

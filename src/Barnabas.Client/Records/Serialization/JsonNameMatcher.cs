@@ -4,10 +4,11 @@ using System.Text.Json.Serialization.Metadata;
 namespace Barnabas.Client.Records.Serialization;
 
 /// <summary>
-/// Renames properties such as <c>order_id</c> and <c>order-id</c>, at any depth, to the spelling of the type that reads them.
-/// System.Text.Json would drop them in silence. The keys of dictionaries and nodes are data, and stay. Thread-safe.
+/// Matches the names in JSON with those of the type that reads it, at any depth, because System.Text.Json drops unknown names in
+/// silence. Renames properties such as <c>order_id</c> and <c>order-id</c> to the type's spelling, and refuses an object that would be
+/// read as empty. The keys of dictionaries and nodes are data, and stay. Thread-safe.
 /// </summary>
-internal sealed class JsonRespelling
+internal sealed class JsonNameMatcher
 {
     private const int MaxMembersOnStack = 128;
 
@@ -16,25 +17,23 @@ internal sealed class JsonRespelling
 
     private readonly JsonTypeInfo _type;
     private readonly JsonShape _root;
-    private readonly bool _typeHasSeparators;
+    private readonly bool _isAlwaysNeeded;
 
-    public JsonRespelling(JsonTypeInfo type)
+    public JsonNameMatcher(JsonTypeInfo type)
     {
         var (root, all) = JsonShape.Of(type);
         _type = type;
         _root = root;
-        _typeHasSeparators = all.Any(static shape => shape.HasSeparators);
+        _isAlwaysNeeded = all.Any(static shape => shape.HasSeparators || shape.HasUnnamedTypes);
     }
 
+    /// <summary>False if no name has to change. <see cref="JsonMismatchWatch"/> finds the values that may have to be refused.</summary>
+    public bool IsNeededFor(ReadOnlySpan<byte> bytes) => _root.Kind != JsonTypeInfoKind.None && (_isAlwaysNeeded || MayHaveSeparators(bytes));
+
     /// <summary>Returns the same bytes if no name has to change.</summary>
-    /// <exception cref="JsonException">The JSON is malformed.</exception>
+    /// <exception cref="JsonException">The JSON is malformed, or has an object of which no name matches.</exception>
     public ReadOnlySpan<byte> Apply(ReadOnlySpan<byte> bytes)
     {
-        if (_root.Kind == JsonTypeInfoKind.None || !(_typeHasSeparators || MayHaveSeparators(bytes)))
-        {
-            return bytes;
-        }
-
         List<Renaming>? renamings = null;
         Utf8JsonReader json = JsonMismatchWatch.Open(bytes, _type);
         json.Read();
@@ -94,6 +93,9 @@ internal sealed class JsonRespelling
         // For each property: 0 if it has not occurred, Exact, or the number of its renaming, counted from 1.
         Span<int> seen = shape.MemberCount <= MaxMembersOnStack ? stackalloc int[shape.MemberCount] : new int[shape.MemberCount];
         seen.Clear();
+        bool hasMatch = false;
+        bool hasOthers = false;
+        bool namesType = false;
         while (json.Read() && json.TokenType == JsonTokenType.PropertyName)
         {
             JsonShape.Member? member = shape.Find(json, out bool isExact);
@@ -112,8 +114,28 @@ internal sealed class JsonRespelling
                 seen[member.Index] = renamings.Count;
             }
 
+            if (member is not null)
+            {
+                hasMatch = true;
+            }
+            else if (declared.IsDiscriminator(json))
+            {
+                namesType = true;
+            }
+            else if (!json.ValueSpan.StartsWith((byte)'$'))
+            {
+                hasOthers = true;
+                shape.RefuseNameOfUnnamedType(json);
+            }
+
             json.Read();
             ReadValue(ref json, member?.Value, ref renamings);
+        }
+
+        // System.Text.Json reports a discriminator that names no derived type.
+        if (hasOthers && !hasMatch && shape.NeedsMatch && !(namesType && shape == declared))
+        {
+            throw shape.Mismatch();
         }
     }
 
