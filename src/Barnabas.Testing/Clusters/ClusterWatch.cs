@@ -20,7 +20,8 @@ namespace Barnabas.Testing.Clusters;
 /// </summary>
 internal sealed class ClusterWatch(Func<IAdminClient> admin, ClusterProgress progress, LocalWorkers workers)
 {
-    private static readonly TimeSpan DefaultBound = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan DefaultBound = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Looking at the brokers' metadata sends no request, and every start of a cluster waits for it.</summary>

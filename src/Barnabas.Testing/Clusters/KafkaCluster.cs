@@ -36,6 +36,7 @@ public sealed class KafkaCluster : IAsyncDisposable
     private readonly Lazy<AdminClient> _admin;
     private readonly IBrokerDialer? _dialer;
     private readonly ClusterWatch _watch;
+    private readonly TransactionAborts _aborts;
     private readonly ClusterSecurity? _security;
     private readonly Lazy<RegistryServer> _registry;
     private readonly HeldPorts _ports = new();
@@ -51,11 +52,12 @@ public sealed class KafkaCluster : IAsyncDisposable
         _directory = options.InMemoryDisk ? Path.Combine(Path.GetTempPath(), "barnabas-in-memory") : Directory.CreateTempSubdirectory("barnabas-").FullName;
         var network = new MemoryNetwork(Time);
         var progress = new ClusterProgress();
+        _aborts = new(() => Admin);
         string? clusterId = options.Brokers == 1 ? null : KafkaUuid.ToText(KafkaUuid.Create(new Random(options.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue))));
         Nodes =
         [
             .. Enumerable.Range(1, options.Brokers).Select(id =>
-                new KafkaNode(id, options, clusterId, _directory, network, _ports, new(id, Replies, progress, Time), Time) { Security = _security }),
+                new KafkaNode(id, options, clusterId, _directory, network, _ports, new(id, Replies, _aborts, progress, Time), Time) { Security = _security }),
         ];
         _dialer = options.InMemoryConnections ? new MemoryDialer(port => Nodes.FirstOrDefault(node => node.Port == port)?.BrokerIfRunning, Time) : null;
         _admin = new(() => CreateAdmin());
@@ -301,6 +303,16 @@ public sealed class KafkaCluster : IAsyncDisposable
     /// Closes the connections of all clients, or of those with this <c>client.id</c>. They may reconnect. Returns the number of closed connections.
     /// </summary>
     public int Disconnect(string? clientId = null) => Nodes.Count == 1 ? Broker.Disconnect(clientId) : Nodes.Sum(node => node.BrokerIfRunning?.Disconnect(clientId) ?? 0);
+
+    /// <summary>
+    /// Makes the next transaction that has written to a topic fail at its commit, as a failover can. Its producer has to abort, and
+    /// an exactly-once service then handles the batch again. Call this before you send the input, and await it afterwards: it
+    /// completes when the commit has been refused. Each call aborts one transaction.
+    /// </summary>
+    /// <param name="topic">A topic that the transaction writes to.</param>
+    /// <param name="bound">The timeout in real time; null for 30 seconds.</param>
+    /// <exception cref="TimeoutException">No such transaction has tried to commit.</exception>
+    public Task AbortNextTransactionAsync(string topic, TimeSpan? bound = null) => _aborts.NextAsync(topic, bound ?? ClusterWatch.DefaultBound);
 
     /// <summary>
     /// Completes when a group is stable and its members have their partitions, or, if 0 members are expected, when it has none. Returns the group, or

@@ -11,9 +11,10 @@ namespace Barnabas.Testing.Clusters;
 /// </summary>
 /// <param name="brokerId">The broker.</param>
 /// <param name="replies">The scripted responses of the whole cluster.</param>
+/// <param name="aborts">The aborts that the test has asked for.</param>
 /// <param name="progress">Notified of each response.</param>
 /// <param name="time">The cluster's clock.</param>
-internal sealed class RequestTap(int brokerId, FakeScript replies, ClusterProgress progress, TimeProvider time)
+internal sealed class RequestTap(int brokerId, FakeScript replies, TransactionAborts aborts, ClusterProgress progress, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly Queue<TaskCompletionSource> _held = new();
@@ -26,6 +27,8 @@ internal sealed class RequestTap(int brokerId, FakeScript replies, ClusterProgre
     public int BrokerId => brokerId;
 
     public FakeScript Replies => replies;
+
+    public TransactionAborts Aborts => aborts;
 
     public TimeProvider Time => time;
 

@@ -1,5 +1,7 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Apis;
+using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
 using Barnabas.Testing.Fakes;
 
@@ -39,6 +41,11 @@ internal sealed class TappedHandler(RequestTap tap, IApiHandler handler) : IApiH
             return ScriptedAsync(script, context, body);
         }
 
+        if (Key == ApiKey.EndTxn && !context.IsUnsupportedVersion && tap.Aborts.AreWanted)
+        {
+            return EndOrRefuseAsync(context, body);
+        }
+
         var answer = handler.HandleAsync(context, body);
         if (!answer.IsCompletedSuccessfully)
         {
@@ -54,6 +61,20 @@ internal sealed class TappedHandler(RequestTap tap, IApiHandler handler) : IApiH
         IResponse? response = await answer.ConfigureAwait(false);
         tap.Answered(Key);
         return response;
+    }
+
+    private async ValueTask<IResponse?> EndOrRefuseAsync(RequestContext context, ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            return await tap.Aborts.RefusesAsync(EndTxnRequest.Decode(body, context.ApiVersion), tap.Run).ConfigureAwait(false)
+                ? new EndTxnResponse { ErrorCode = ErrorCode.TransactionAbortable }
+                : await SignalledAsync(handler.HandleAsync(context, body)).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (tap.Run.IsCancellationRequested)
+        {
+            throw Ended();
+        }
     }
 
     private async ValueTask<IResponse?> ScriptedAsync(Func<FakeRequest, FakeReply> script, RequestContext context, ReadOnlyMemory<byte> body)
