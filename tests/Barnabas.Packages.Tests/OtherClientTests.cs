@@ -7,6 +7,7 @@ public sealed class OtherClientTests(PackedPackages packages)
     [InlineData("other-clients", "WithConfluent")]
     [InlineData("other-clients", "WithWolverine")]
     [InlineData("other-clients", "WithStreamiz")]
+    [InlineData("totals", "HourlyTotals")]
     [InlineData("hosted-kafka", "ConfluentCloud")]
     [InlineData("hosted-kafka", "EventHubs")]
     [InlineData("hosted-kafka", "Msk")]
@@ -26,6 +27,7 @@ public sealed class OtherClientTests(PackedPackages packages)
         string[] expected =
         [
             "> Confluent.Kafka: a book", "> Wolverine: a lamp", "> Streamiz: A PEN",
+            "> Windows: bakery 2026-03-01 09:00:00Z 250, bakery 2026-03-01 09:00:00Z 650, bakery 2026-03-01 10:00:00Z 70, bakery 2026-03-01 09:00:00Z 651",
             "> API key: orders-0@0", "> OAuth: orders-0@1", "> Event Hubs: orders-0@2", "> MSK: orders-0@3",
         ];
         Assert.Equal(expected, printed.ReplaceLineEndings("\n").Split('\n').Where(static line => line.StartsWith("> ", StringComparison.Ordinal)));

@@ -8,6 +8,7 @@ using Barnabas.Testing;
 Report("Confluent.Kafka", await WithConfluent.SendAndReadAsync());
 Report("Wolverine", await WithWolverine.PublishAndHandleAsync());
 Report("Streamiz", await WithStreamiz.TransformAsync());
+Report("Windows", await HourlyTotalsRun.WithAbortAsync());
 
 // The hosted services are played by a test cluster that accepts unsigned tokens.
 await using var kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
