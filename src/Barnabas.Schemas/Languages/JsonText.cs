@@ -21,20 +21,38 @@ internal static class JsonText
             : JsonElement.Parse(utf8, new JsonDocumentOptions { MaxDepth = SchemaLimits.MaxDepth, CommentHandling = comments });
     }
 
-    /// <summary>Checks that a value nests within the limit, and that all its strings can be read.</summary>
-    /// <exception cref="InvalidPayloadException">It does not.</exception>
-    public static void CheckValue(ReadOnlySpan<byte> utf8, JsonCommentHandling comments)
+    /// <summary>Checks the depth and the strings of a value that a parser has accepted. Reads the value again only if it could fail.</summary>
+    /// <exception cref="InvalidPayloadException">The value nests too deeply, or has a string that cannot be read.</exception>
+    public static void CheckParsed(ReadOnlySpan<byte> utf8)
     {
-        if (FindError(utf8, comments) is { } error)
+        bool mayBeTooDeep = utf8.Length > SchemaLimits.MaxDepth && utf8.Count((byte)'{') + utf8.Count((byte)'[') > SchemaLimits.MaxDepth;
+        bool mayBeUnreadable = utf8.IndexOf("\\u"u8) >= 0 || !Utf8.IsValid(utf8);
+        if ((mayBeTooDeep || mayBeUnreadable) && FindError(utf8, JsonCommentHandling.Skip) is { } error)
         {
             throw new InvalidPayloadException($"The value {error}");
+        }
+    }
+
+    /// <summary>Parses a record. Every string of the result can be read.</summary>
+    /// <exception cref="InvalidPayloadException">The record is not JSON, or fails <see cref="CheckParsed"/>.</exception>
+    public static JsonElement ParseValue(ReadOnlySpan<byte> utf8)
+    {
+        try
+        {
+            JsonElement value = JsonElement.Parse(utf8, new JsonDocumentOptions { MaxDepth = SchemaLimits.MaxDepth });
+            CheckParsed(utf8);
+            return value;
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidPayloadException($"The value {FindError(utf8, JsonCommentHandling.Disallow) ?? e.Message}");
         }
     }
 
     /// <summary>The members of an object, for look-ups in constant time. If a name is repeated, its last value counts, as in Java.</summary>
     public static OrderedDictionary<string, JsonElement> Members(JsonElement value)
     {
-        OrderedDictionary<string, JsonElement> members = new(StringComparer.Ordinal);
+        OrderedDictionary<string, JsonElement> members = new(value.GetPropertyCount(), StringComparer.Ordinal);
         foreach (JsonProperty member in value.EnumerateObject())
         {
             members[member.Name] = member.Value;
@@ -52,28 +70,8 @@ internal static class JsonText
     public static int SizeOf(JsonElement value) => JsonMarshal.GetRawUtf8Value(value).Length;
 
     /// <summary>Appends a value without white space. Numbers stay as they were written, unless <paramref name="printNumber"/> is given.</summary>
-    public static StringBuilder AppendJson(this StringBuilder text, JsonElement value, bool sorted, Func<JsonElement, string>? printNumber = null)
-    {
-        switch (value.ValueKind)
-        {
-            case JsonValueKind.Object:
-                return text.Append('{').AppendMembers(Members(value), sorted, printNumber).Append('}');
-            case JsonValueKind.Array:
-                text.Append('[');
-                foreach (JsonElement item in value.EnumerateArray())
-                {
-                    text.Separate().AppendJson(item, sorted, printNumber);
-                }
-
-                return text.Append(']');
-            case JsonValueKind.String:
-                return text.AppendQuoted(value.GetString()!);
-            case JsonValueKind.Number when printNumber is not null:
-                return text.Append(printNumber(value));
-            default:
-                return text.Append(value.GetRawText());
-        }
-    }
+    public static StringBuilder AppendJson(this StringBuilder text, JsonElement value, bool sorted, Func<JsonElement, string>? printNumber = null) =>
+        text.Append(JsonPrinter.TextOf(value, sorted, printNumber));
 
     public static StringBuilder AppendMembers(
         this StringBuilder text, IEnumerable<KeyValuePair<string, JsonElement>> members, bool sorted, Func<JsonElement, string>? printNumber)

@@ -14,7 +14,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload, WorkBudget budget
 
     public static void Encode(AvroType root, JsonElement value, IBufferWriter<byte> payload, bool isLenient = false)
     {
-        JsonText.CheckValue(JsonMarshal.GetRawUtf8Value(value), JsonCommentHandling.Skip);
+        JsonText.CheckParsed(JsonMarshal.GetRawUtf8Value(value));
         AvroEncoder encoder = new(payload, WorkBudget.ForValue(JsonText.SizeOf(value))) { IsLenient = isLenient };
         if (root.Kind == AvroKind.Bytes)
         {

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Barnabas.Protocol.Configuration;
@@ -22,8 +21,8 @@ internal sealed class JsonSchema : ParsedSchema
         JsonSchemaParser parser = new();
         _root = parser.Parse(document, references);
         (_flaw, _patterns) = (parser.Flaw, parser.Patterns);
-        Text = new StringBuilder().AppendJson(document, sorted: false).ToString();
-        NormalizedText = new StringBuilder().AppendJson(document, sorted: true).ToString();
+        Text = JsonPrinter.TextOf(document, sorted: false);
+        NormalizedText = JsonPrinter.TextOf(document, sorted: true);
         GraphBytes = parser.Bytes;
         Name = JsonText.TextOf(document, "title");
     }
@@ -71,14 +70,13 @@ internal sealed class JsonSchema : ParsedSchema
     {
         payload = TextFile.WithoutMark(payload);
         CheckSize(payload.Length);
-        JsonText.CheckValue(payload, JsonCommentHandling.Disallow);
-        JsonElement.Parse(payload, new JsonDocumentOptions { MaxDepth = SchemaLimits.MaxDepth }).WriteTo(json);
+        JsonText.ParseValue(payload).WriteTo(json);
     }
 
     public override void Encode(JsonElement value, string? messageName, IBufferWriter<byte> payload)
     {
         CheckSize(JsonText.SizeOf(value));
-        JsonText.CheckValue(JsonMarshal.GetRawUtf8Value(value), JsonCommentHandling.Skip);
+        JsonText.CheckParsed(JsonMarshal.GetRawUtf8Value(value));
         WorkBudget budget = WorkBudget.ForValue(JsonText.SizeOf(value));
         JsonValidator validator = new(budget, new PatternMatcher(budget, static message => new InvalidPayloadException(message)));
         try
@@ -93,7 +91,7 @@ internal sealed class JsonSchema : ParsedSchema
             throw new InvalidPayloadException("The schema's references nest too deeply to check the value.");
         }
 
-        Encoding.UTF8.GetBytes(new StringBuilder().AppendJson(value, sorted: false).ToString(), payload);
+        new JsonPrinter(payload).Write(value);
     }
 
     private static void CheckSize(int size)

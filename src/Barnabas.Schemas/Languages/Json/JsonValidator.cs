@@ -20,11 +20,30 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
     /// <summary>Null if the value fits.</summary>
     public Violation? Validate(SchemaNode schema, JsonElement value) => Descend(schema, value, FieldPath.Root);
 
-    private static Violation? CheckCount(CountRange range, long count, string unit, Instance at) => range.Admits(count)
-        ? null
-        : at.Fails(() => count < range.Min ? $"has {count} {unit}, and needs at least {range.Min}" : $"has {count} {unit}, and may have at most {range.Max}");
+    private static Violation? CheckCount(CountRange range, long count, string unit, Instance at) =>
+        range.Admits(count) ? null : at.Fails(CountProblem(range, count, unit));
 
-    private Violation? Descend(SchemaNode schema, JsonElement value, FieldPath path) => Check(schema, new Instance(value, path, [], Evaluated: null));
+    private static Func<string> CountProblem(CountRange range, long count, string unit) => () =>
+        count < range.Min ? $"has {count} {unit}, and needs at least {range.Min}" : $"has {count} {unit}, and may have at most {range.Max}";
+
+    private static Violation? CheckNumber(SchemaNode schema, Instance at)
+    {
+        JsonNumber number = JsonNumber.Of(at.Value);
+        for (int index = 0; index < schema.Bounds.Count; index++)
+        {
+            if (!schema.Bounds[index].Admits(number))
+            {
+                return at.Fails(schema.Bounds[index], static bound => $"is beyond the {bound}");
+            }
+        }
+
+        return schema.MultipleOf is { } divisor && !number.IsMultipleOf(divisor)
+            ? at.Fails(divisor, static divisor => $"is not a multiple of {divisor}")
+            : null;
+    }
+
+    private Violation? Descend(SchemaNode schema, JsonElement value, FieldPath path) =>
+        Check(schema, new Instance(value, path, Entered: null, Evaluated: null));
 
     private Violation? Check(SchemaNode schema, Instance outer)
     {
@@ -32,7 +51,7 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
         RuntimeHelpers.EnsureSufficientExecutionStack();
 
         // A base type that lists its subtypes, which refer back to it, is a cycle that adds no condition.
-        if (outer.Entered.Contains(schema))
+        if (outer.Entered?.Contains(schema) == true)
         {
             return null;
         }
@@ -40,7 +59,7 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
         bool tracks = outer.Evaluated is not null || schema.UnevaluatedItems is not null || schema.UnevaluatedProperties is not null;
         bool combines =
             schema.AllOf.Count + schema.AnyOf.Count + schema.OneOf.Count + schema.DependentSchemas.Count > 0 || (schema.Not ?? schema.If) is not null;
-        Instance at = outer with { Entered = combines ? outer.Entered.Add(schema) : outer.Entered, Evaluated = tracks ? [] : null };
+        Instance at = outer with { Entered = combines ? (outer.Entered ?? []).Add(schema) : outer.Entered, Evaluated = tracks ? [] : null };
         Violation? violation = CheckScalar(schema, at) ?? (combines ? CheckCombinations(schema, at) : null) ?? at.Value.ValueKind switch
         {
             JsonValueKind.Array => CheckArray(schema, at),
@@ -66,30 +85,28 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
 
         if ((schema.Types & JsonValues.TypeOf(value)) == 0)
         {
-            return new Violation(
-                at.Path,
-                value,
-                () => schema.Types == JsonTypes.None ? "is not allowed" : $"is not of the type {JsonValues.Describe(schema.Types)}",
-                IsOfType: true);
+            Violation violation = at.Fails(
+                schema.Types, static types => types == JsonTypes.None ? "is not allowed" : $"is not of the type {JsonValues.Describe(types)}");
+            return violation with { IsOfType = true };
         }
 
         if (schema.Values?.ContainsKey(JsonValues.KeyOf(value)) == false)
         {
-            return at.Fails(() => $"is not one of {JsonText.Show(schema.Values.Keys)}");
+            return at.Fails(schema.Values, static values => $"is not one of {JsonText.Show(values.Keys)}");
         }
 
         if (value.ValueKind == JsonValueKind.Number && (schema.Bounds.Count > 0 || schema.MultipleOf is not null))
         {
-            JsonNumber number = JsonNumber.Of(value);
-            return schema.Bounds.Where(bound => !bound.Admits(number)).Select(bound => at.Fails(() => $"is beyond the {bound}")).FirstOrDefault()
-                ?? (schema.MultipleOf is { } divisor && !number.IsMultipleOf(divisor) ? at.Fails(() => $"is not a multiple of {divisor}") : null);
+            return CheckNumber(schema, at);
         }
 
         if (value.ValueKind == JsonValueKind.String && (schema.Length != CountRange.Any || schema.Pattern is not null))
         {
             string text = value.GetString()!;
             return CheckCount(schema.Length, text.Length - text.Count(char.IsLowSurrogate), "characters", at)
-                ?? (schema.Pattern is { } pattern && !matcher.Matches(pattern, text) ? at.Fails(() => $"does not match the pattern {pattern}") : null);
+                ?? (schema.Pattern is { } pattern && !matcher.Matches(pattern, text)
+                    ? at.Fails(pattern, static pattern => $"does not match the pattern {pattern}")
+                    : null);
         }
 
         return null;
@@ -117,6 +134,11 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
 
     private Violation? CheckAlternatives(IReadOnlyList<SchemaNode> alternatives, string keyword, Instance at)
     {
+        if (alternatives.Count == 0)
+        {
+            return null;
+        }
+
         int fitting = 0;
         List<Violation> near = [];
         HashSet<string>? formats = null;
@@ -141,10 +163,11 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
         }
 
         // Formats are not checked, but a string is taken to have only one, such as date or date-time.
-        return fitting > 1 && keyword == "oneOf" && formats?.Count != fitting ? at.Fails(() => $"fits {fitting} alternatives of oneOf, and must fit only one")
-            : fitting > 0 || alternatives.Count == 0 ? null
+        return fitting > 1 && keyword == "oneOf" && formats?.Count != fitting
+                ? at.Fails(fitting, static count => $"fits {count} alternatives of oneOf, and must fit only one")
+            : fitting > 0 ? null
             : near is [Violation only] ? only
-            : at.Fails(() => $"fits no alternative of {keyword}");
+            : at.Fails(keyword, static keyword => $"fits no alternative of {keyword}");
     }
 
     private Violation? CheckArray(SchemaNode schema, Instance at)
@@ -182,15 +205,21 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
     private Violation? CheckObject(SchemaNode schema, Instance at)
     {
         OrderedDictionary<string, JsonElement> members = JsonText.Members(at.Value);
-        budget.Spend(members.Keys.Sum(static name => 1L + (name.Length / 32)));
+        foreach ((string name, _) in members)
+        {
+            budget.Spend(1 + (name.Length / 32));
+        }
+
         if ((CheckRequired(schema.Required, members, at) ?? CheckCount(schema.PropertyCount, members.Count, "properties", at)) is { } incomplete)
         {
             return incomplete;
         }
 
         // These come first, because the properties that they describe count as evaluated.
-        foreach (string name in members.Keys)
+        bool hasDependents = schema.DependentRequired.Count + schema.DependentSchemas.Count > 0;
+        for (int index = 0; hasDependents && index < members.Count; index++)
         {
+            string name = members.GetAt(index).Key;
             Violation? violation = (schema.DependentRequired.TryGetValue(name, out IReadOnlySet<string>? others) ? CheckRequired(others, members, at) : null)
                 ?? (schema.DependentSchemas.TryGetValue(name, out SchemaNode? dependent) ? Check(dependent, at) : null);
             if (violation is not null)
@@ -199,8 +228,9 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
             }
         }
 
-        foreach ((int index, (string name, JsonElement value)) in members.Index())
+        for (int index = 0; index < members.Count; index++)
         {
+            (string name, JsonElement value) = members.GetAt(index);
             if (CheckProperty(schema, index, name, value, at) is { } violation)
             {
                 return violation;
@@ -212,10 +242,16 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
 
     private Violation? CheckRequired(IReadOnlySet<string> names, OrderedDictionary<string, JsonElement> members, Instance at)
     {
-        budget.Spend(names.Take(members.Count + 1).Sum(static name => 1L + (name.Length / 64)));
-        return names.FirstOrDefault(name => !members.ContainsKey(name)) is { } missing
-            ? at.Fails(() => $"lacks the required property '{JsonText.Shorten(missing)}'")
-            : null;
+        foreach (string name in names)
+        {
+            budget.Spend(1 + (name.Length / 64));
+            if (!members.ContainsKey(name))
+            {
+                return at.Fails(name, static name => $"lacks the required property '{JsonText.Shorten(name)}'");
+            }
+        }
+
+        return null;
     }
 
     private Violation? CheckProperty(SchemaNode schema, int index, string name, JsonElement value, Instance at)
@@ -226,15 +262,15 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
             return badName;
         }
 
-        List<SchemaNode> schemas = schema.DeclaredFor(name, matcher);
-        if (schemas.Count == 0 && (schema.AdditionalProperties ?? (at.Evaluated?.Contains(index) == true ? null : schema.UnevaluatedProperties)) is { } other)
+        SchemaNode[] schemas = schema.DeclaredFor(name, matcher);
+        if (schemas is [] && (schema.AdditionalProperties ?? (at.Evaluated?.Contains(index) == true ? null : schema.UnevaluatedProperties)) is { } other)
         {
             if (other.Types == JsonTypes.None)
             {
-                return at.Fails(() => $"has the property '{JsonText.Shorten(name)}', which the schema does not allow");
+                return at.Fails(name, static name => $"has the property '{JsonText.Shorten(name)}', which the schema does not allow");
             }
 
-            schemas.Add(other);
+            schemas = [other];
         }
 
         foreach (SchemaNode property in schemas)
@@ -251,10 +287,13 @@ internal sealed class JsonValidator(WorkBudget budget, PatternMatcher matcher)
 
     /// <param name="Value">The value being checked.</param>
     /// <param name="Path">Its place in the record.</param>
-    /// <param name="Entered">The combining schemas that are being checked for this same value.</param>
+    /// <param name="Entered">The combining schemas that are being checked for this same value, if any.</param>
     /// <param name="Evaluated">The positions of the items or properties that a schema has described, if an <c>unevaluated…</c> keyword needs them.</param>
-    private readonly record struct Instance(JsonElement Value, FieldPath Path, ImmutableHashSet<SchemaNode> Entered, HashSet<int>? Evaluated)
+    private readonly record struct Instance(JsonElement Value, FieldPath Path, ImmutableHashSet<SchemaNode>? Entered, HashSet<int>? Evaluated)
     {
         public Violation Fails(Func<string> problem) => new(Path, Value, problem);
+
+        /// <summary>A closure in the caller would be allocated for each value that fits, too.</summary>
+        public Violation Fails<T>(T detail, Func<T, string> problem) => Fails(() => problem(detail));
     }
 }

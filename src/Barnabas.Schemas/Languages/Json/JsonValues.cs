@@ -35,7 +35,9 @@ internal static class JsonValues
         Enumerable.Range(0, 7).Select(static bit => (JsonTypes)(1 << bit)).Where(type => types.HasFlag(type));
 
     /// <summary>The same text for equal values: <c>1.0</c> equals <c>1</c>, and the order of members does not count.</summary>
-    public static string KeyOf(JsonElement value) => AppendKey(new StringBuilder(), value).ToString();
+    public static string KeyOf(JsonElement value) => value.ValueKind == JsonValueKind.String
+        ? JsonPrinter.TextOf(value, sorted: false)
+        : AppendKey(new StringBuilder(), value).ToString();
 
     private static StringBuilder AppendKey(StringBuilder key, JsonElement value)
     {

@@ -175,10 +175,10 @@ internal sealed class ObjectRules(JsonCompatibility check, SchemaNode reader, Wr
             : part.PatternProperties.FirstOrDefault(entry => entry.Pattern.Text == pattern.Text).Schema;
     }));
 
-    private List<SchemaNode> SchemasFor(SchemaNode schema, string name)
+    private SchemaNode[] SchemasFor(SchemaNode schema, string name)
     {
-        List<SchemaNode> declared = schema.DeclaredFor(name, check.Matcher);
-        return declared.Count == 0 && RestOf(schema) is { } rest && Describing(schema).Skip(1).All(part => part.DeclaredFor(name, check.Matcher).Count == 0)
+        SchemaNode[] declared = schema.DeclaredFor(name, check.Matcher);
+        return declared is [] && RestOf(schema) is { } rest && Describing(schema).Skip(1).All(part => part.DeclaredFor(name, check.Matcher) is [])
             ? [rest]
             : declared;
     }

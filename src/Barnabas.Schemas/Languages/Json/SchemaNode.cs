@@ -106,10 +106,12 @@ internal sealed class SchemaNode
     public IEnumerable<SchemaNode> InPlace => [.. AllOf, .. AnyOf, .. OneOf, .. DependentSchemas.Values, .. new[] { If, Then, Else }.OfType<SchemaNode>()];
 
     /// <summary>The schemas for a property from <c>properties</c> and <c>patternProperties</c>.</summary>
-    public List<SchemaNode> DeclaredFor(string name, PatternMatcher matcher)
+    public SchemaNode[] DeclaredFor(string name, PatternMatcher matcher)
     {
-        List<SchemaNode> schemas = Properties.TryGetValue(name, out SchemaNode? declared) ? [declared] : [];
-        schemas.AddRange(PatternProperties.Where(entry => matcher.Matches(entry.Pattern, name)).Select(static entry => entry.Schema));
-        return schemas;
+        SchemaNode[] declared = Properties.TryGetValue(name, out SchemaNode? schema) ? [schema] : [];
+        return PatternProperties.Count == 0 ? declared : [.. declared, .. Matching(name, matcher)];
     }
+
+    private IEnumerable<SchemaNode> Matching(string name, PatternMatcher matcher) =>
+        PatternProperties.Where(entry => matcher.Matches(entry.Pattern, name)).Select(static entry => entry.Schema);
 }

@@ -109,6 +109,33 @@ public sealed class JsonSchemaTests
         Assert.Empty(Verdict(schema, JsonOf(text)));
     }
 
+    /// <summary>The expected texts are those of Python's json.dumps, without white space and with ensure_ascii=False.</summary>
+    [Theory]
+    [InlineData("{ 'a': [ 1, { }, [ ], null ], 'ü b': 'c ü' }", "{'a':[1,{},[],null],'ü b':'c ü'}")]
+    [InlineData("{'a':1,'b':2,'a':3}", "{'a':3,'b':2}")]
+    [InlineData(@"{'a':1,'\u0061':2,'\/':3}", "{'a':2,'/':3}")]
+    [InlineData(@"['\u00fc\/\u000a\\']", @"['ü/\n\\']")]
+    public void Encode_prints_each_member_once_with_few_escapes(string value, string expected) =>
+        Assert.Equal(Quoted(expected), Encoding.UTF8.GetString(Encode(JsonOf("true"), value)));
+
+    [Fact]
+    public void Encode_finds_a_repeated_name_among_many()
+    {
+        string members = Join(100, static index => $"'m{index}':0");
+        Assert.Equal(Quoted($"{{{members}}}"), Encoding.UTF8.GetString(Encode(JsonOf("true"), $"{{{members},'m99':0}}")));
+    }
+
+    [Fact]
+    public void Decode_names_unreadable_strings_and_deep_values()
+    {
+        Assert.Contains("surrogate", ErrorOf([.. @"[""\ud800""]"u8]));
+        Assert.Contains("not valid UTF-8", ErrorOf([(byte)'"', 0xff, (byte)'"']));
+        Assert.Contains("nests deeper than 128", ErrorOf(Encoding.UTF8.GetBytes(Repeat("[", 129) + Repeat("]", 129))));
+        Assert.Contains("is not JSON at line 1", ErrorOf([.. "[1] 2"u8]));
+
+        static string ErrorOf(byte[] payload) => Assert.Throws<InvalidPayloadException>(() => Decode(JsonOf("true"), payload)).Message;
+    }
+
     [Fact]
     public void Decode_shows_any_JSON_and_refuses_the_rest()
     {
