@@ -17,6 +17,8 @@ internal sealed partial class JsonField
 
     private JsonField(Step[] steps) => _steps = steps;
 
+    public ReadOnlySpan<Step> Steps => _steps;
+
     /// <param name="path">Begins with a dot or a bracket.</param>
     /// <param name="refuse">Makes the exception for an index into the path, and a reason.</param>
     public static JsonField Parse(string path, Func<int, string, Exception> refuse)
@@ -108,5 +110,8 @@ internal sealed partial class JsonField
     private static partial Regex NextStep();
 
     /// <summary>A property, an element, or with neither any element.</summary>
-    private readonly record struct Step(byte[]? Name, int? Index);
+    internal readonly record struct Step(byte[]? Name, int? Index)
+    {
+        public static Step AnyElement => default;
+    }
 }

@@ -58,7 +58,7 @@ internal readonly record struct ExportPart(byte[]? Text, byte[]? Bytes = null)
         try
         {
             using var document = JsonDocument.Parse(json, SchemaCodec.Parsing with { AllowDuplicateProperties = false });
-            var payload = new ArrayBufferWriter<byte>();
+            var payload = new ArrayBufferWriter<byte>(json.Length);
             schema.Encode(document.RootElement, label.Message, payload);
 
             // An encoded null would be taken for a tombstone.

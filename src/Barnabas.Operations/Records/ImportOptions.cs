@@ -41,6 +41,9 @@ internal sealed record ImportOptions(string Topic)
     public string BytesAdvice { get; init; } =
         "To convert such records, export them with 'consume --decode'. Add --raw to send the bytes as they are.";
 
+    /// <summary>How the front end's user gives the records the current time. Continues "or".</summary>
+    public string NewTimestampsAdvice { get; init; } = "add --new-timestamps";
+
     /// <summary>How the front end's user chooses a key's partition.</summary>
     public string HashChoice { get; init; } = "--partitioner or --partition";
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text.Json;
 using System.Text.Unicode;
 using Barnabas.Client.Records;
 using Barnabas.Schemas.Languages;
@@ -18,7 +17,9 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     private readonly SampledPart[] _sample = options.Sample.PartsOf(isKey);
     private readonly bool _seemsEncoded = options.Sample.PartsOf(isKey).Any(static part => part.TryFrame(out _));
     private SchemaCodec? _forPrefix, _forHeader;
+    private (SchemaLabel? Label, bool UsesHeader, SchemaCodec? Codec) _labelled;
     private bool _isPlain, _mayLackSchema;
+    private bool? _usesSchema;
 
     /// <summary>Receives the name of the schema each time that text is encoded.</summary>
     public Action<string>? OnEncoded { get; init; }
@@ -58,10 +59,14 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
     /// <summary>False once it is known that such text is sent as it is.</summary>
     public bool Encodes(byte[]? text) => text is not null && !options.IsRaw && !(_isPlain && _mayLackSchema);
 
+    /// <summary>Whether a schema encodes the text that names none.</summary>
+    /// <exception cref="FormatException">The schema is unknown.</exception>
+    public bool UsesSchema() => _usesSchema ??= Explaining(() => !options.IsRaw && schemas is { Outage: null } && HasSchema);
+
     /// <summary>Whether text has to be JSON, so that it cannot be blank.</summary>
     /// <exception cref="FormatException">The schema is unknown.</exception>
-    public bool NeedsJson() => Explaining(() => !options.IsRaw && schemas is { Outage: null } && HasSchema
-        && CodecFor(label: null, options.SchemaIdInHeader) is { } codec && !TakesStrings(codec));
+    public bool NeedsJson() =>
+        UsesSchema() && Explaining(() => CodecFor(label: null, options.SchemaIdInHeader) is { TakesStrings: false });
 
     /// <inheritdoc cref="TypeChoice.MessageFor"/>
     public string? MessageFor(ParsedSchema schema) => schemas is null ? null : Explaining(() => Choice.MessageFor(schema));
@@ -100,8 +105,6 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             throw UnknownSchema(e);
         }
     }
-
-    private static bool TakesStrings(SchemaCodec codec) => codec.Schema.Example(null)?.GetValueKind() == JsonValueKind.String;
 
     private static bool IsBinary(ReadOnlySpan<byte> bytes) => bytes.ContainsAnyInRange((byte)'\0', (byte)'\b') || !Utf8.IsValid(bytes);
 
@@ -295,10 +298,10 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
             $"its {_name} needs the schema {_chosenType ?? $"{part.Schema?.Id}"}, which was not found. Name a registry with "
             + $"--schema-registry, and register the schema there as {options.Topic}-{_name}. {RawAdvice}");
         schemas!.CheckRules(codec);
-        codec = codec with { UsesHeader = usesHeader || codec.UsesHeader };
+        codec = usesHeader && !codec.UsesHeader ? codec with { UsesHeader = true } : codec;
         try
         {
-            byte[] encoded = codec.Encode(part.Schema is null && !part.IsJson ? Quoted(text, codec) : text, headers, isKey);
+            byte[] encoded = codec.Encode(part.Schema is null && !part.IsJson ? codec.Quoted(text) : text, headers, isKey);
             OnEncoded?.Invoke(codec.Name);
             return encoded;
         }
@@ -324,38 +327,17 @@ internal sealed class PartImport(bool isKey, ImportOptions options, TargetSchema
 
         if (label is not null && _chosenType is null)
         {
-            return schemas.CodecFor(label, usesHeader, Format.Borrows(label.Id));
+            // The records of a file mostly have the schema of the record before them.
+            if (_labelled.Label != label || _labelled.UsesHeader != usesHeader)
+            {
+                _labelled = (label, usesHeader, schemas.CodecFor(label, usesHeader, Format.Borrows(label.Id)));
+            }
+
+            return _labelled.Codec;
         }
 
         ref SchemaCodec? codec = ref usesHeader ? ref _forHeader : ref _forPrefix;
         return codec ??= _chosenType is null ? Choice.Follow(usesHeader) : Choice.Find(_chosenType, usesHeader);
-    }
-
-    /// <summary>A schema for strings takes text without quotes, as in <c>-k alice</c>.</summary>
-    private static byte[] Quoted(byte[] text, SchemaCodec codec) =>
-        text is not [(byte)'"' or (byte)'{', ..] && Utf8.IsValid(text)
-        && TakesStrings(codec) && !FitsAnotherBranch(text, codec)
-            ? [(byte)'"', .. JsonEncodedText.Encode(text).EncodedUtf8Bytes, (byte)'"']
-            : text;
-
-    /// <summary>A union may also take text such as <c>7</c> or <c>null</c> as JSON, which is how <c>consume</c> prints it.</summary>
-    private static bool FitsAnotherBranch(byte[] text, SchemaCodec codec)
-    {
-        // Spares a schema without alternatives an exception for each record.
-        if (!codec.Schema.Text.Contains('[', StringComparison.Ordinal))
-        {
-            return false;
-        }
-
-        try
-        {
-            codec.Schema.Encode(JsonElement.Parse(text, SchemaCodec.Parsing), codec.Message, new ArrayBufferWriter<byte>());
-            return true;
-        }
-        catch (Exception e) when (e is JsonException or InvalidPayloadException or InvalidOperationException)
-        {
-            return false;
-        }
     }
 
     private void CheckSubject(byte[] bytes, Headers headers)

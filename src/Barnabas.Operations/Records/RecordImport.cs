@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Records;
 using Barnabas.Operations.Settings;
@@ -12,13 +14,17 @@ namespace Barnabas.Operations.Records;
 /// </summary>
 internal sealed class RecordImport
 {
+    private const string AheadSetting = "message.timestamp.after.max.ms";
+
     private readonly ImportOptions _options;
     private readonly bool _hasRegistry;
     private readonly PartImport _keys, _values, _headers;
     private readonly HashSet<string> _warnings = [];
     private readonly HashSet<string> _usedSchemas = [];
+    private readonly HashSet<string?> _reasonsToMove = [];
     private readonly Dictionary<(string? Topic, int Partition), long> _lastOffsets = [];
     private readonly Dictionary<int, long> _sizes = [];
+    private string? _expiresSoon, _exceedsSize;
 
     public RecordImport(ImportOptions options, RegistryClient? registry, CancellationToken cancellation)
     {
@@ -57,12 +63,24 @@ internal sealed class RecordImport
     public KeyPlacement Placement => field ??= new KeyPlacement(
         _options, _options.Sample.JudgeHashes(), key => _options.Sample.History?.Search(key) ?? new KeyPlaces(), PartitionCount, Warn);
 
+    /// <summary>Whether the target's brokers give each record their own time.</summary>
+    public bool ReplacesTimestamps => TimestampType == "LogAppendTime";
+
     private string Topic => _options.Topic;
+
+    private string TimestampType => field ??= Settings?.Find("message.timestamp.type")?.Value ?? "";
 
     private Retention? Retention => field ??= Retention.Of(Settings);
 
+    /// <summary>A broker would refuse the whole batch of a record beyond this limit, and leave a gap among the sent lines.</summary>
+    private long? MaxAheadMs =>
+        field ??= long.TryParse(Settings?.Find(AheadSetting)?.Value, CultureInfo.InvariantCulture, out long limit) ? limit : long.MaxValue;
+
     /// <inheritdoc cref="PartImport.NeedsJson"/>
     public bool NeedsJson() => _values.NeedsJson();
+
+    /// <inheritdoc cref="PartImport.UsesSchema"/>
+    public bool KeysUseSchema() => _keys.UsesSchema();
 
     /// <inheritdoc cref="TypeChoice.MessageFor"/>
     public string? MessageFor(ParsedSchema schema, bool isKey) => (isKey ? _keys : _values).MessageFor(schema);
@@ -76,7 +94,7 @@ internal sealed class RecordImport
     {
         if (_keys.Encodes(key) || _values.Encodes(value))
         {
-            headers = new Headers(headers ?? []);
+            headers = headers is null ? [] : new Headers(headers);
             key = _keys.BytesOf(new ExportPart(key), headers);
             value = _values.BytesOf(new ExportPart(value), headers);
         }
@@ -100,7 +118,7 @@ internal sealed class RecordImport
         int? partition = _options.Partition ?? (_options.KeepsPartitions ?? reasonToMove is null ? OwnPartitionOf(record) : null);
         PreparedRecord prepared = Placed(new ProducerRecord<byte[]?, byte[]?>(Topic, partition, timestamp, key, value, headers));
         if (partition is null && _options.KeepsPartitions is null && PartitionCount > 1
-            && record.Partition is { } own && own != prepared.Target)
+            && record.Partition is { } own && own != prepared.Target && _reasonsToMove.Add(reasonToMove))
         {
             Warn($"Records move to other partitions, because {reasonToMove}. "
                 + "Their keys choose the new ones; --keep-partitions prevents that.");
@@ -111,6 +129,10 @@ internal sealed class RecordImport
         return prepared;
     }
 
+    private static string Show(long timestamp) => timestamp <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+        ? $"{DateTimeOffset.FromUnixTimeMilliseconds(timestamp):u}"
+        : $"{timestamp}";
+
     private PreparedRecord Placed(ProducerRecord<byte[]?, byte[]?> record)
     {
         if (record is not { Partition: null, Key: { } key })
@@ -119,8 +141,10 @@ internal sealed class RecordImport
         }
 
         var (partition, isByHash, further) = Placement.Place(key, isTombstone: record.Value is null);
-        ProducerRecord<byte[]?, byte[]?>[] copies = further is [] ? [] : Array.ConvertAll(further, other => record with { Partition = other });
-        return new PreparedRecord(isByHash ? record : record with { Partition = partition }, partition, copies);
+        return new PreparedRecord(isByHash ? record : record with { Partition = partition }, partition, further is [] ? [] : Copy(record, further));
+
+        static ProducerRecord<byte[]?, byte[]?>[] Copy(ProducerRecord<byte[]?, byte[]?> record, int[] partitions) =>
+            Array.ConvertAll(partitions, other => record with { Partition = other });
     }
 
     private long? TimestampOf(long? timestamp)
@@ -140,20 +164,26 @@ internal sealed class RecordImport
         {
             Warn($"The settings of {Topic} cannot be read. Apache Kafka deletes records that are older than the retention.");
         }
-        else if (Settings?.Find("message.timestamp.type")?.Value == "LogAppendTime")
+        else if (ReplacesTimestamps)
         {
             Warn($"{Topic} has message.timestamp.type=LogAppendTime, so the records get new timestamps.");
+        }
+        else if (-age > MaxAheadMs)
+        {
+            throw new FormatException($"its timestamp is {Show(written)}, which is further in the future than {Topic} allows "
+                + $"with {AheadSetting}={MaxAheadMs}. Check the time zone, or {_options.NewTimestampsAdvice}.");
         }
         else if (age > retention.MaxAgeMs)
         {
             throw new FormatException(
-                $"its timestamp is {DateTimeOffset.FromUnixTimeMilliseconds(written):u}, and {Topic} {retention}. "
+                $"its timestamp is {Show(written)}, and {Topic} {retention}. "
                 + "Barnabas counts that time from now, but on Apache Kafka the record could be deleted within minutes. "
-                + $"Run 'barnabas topics set {Topic} retention=forever', or add --new-timestamps. --keep-timestamps skips this check.");
+                + $"Run 'barnabas topics set {Topic} retention=forever', or {_options.NewTimestampsAdvice}. "
+                + "--keep-timestamps skips this check.");
         }
         else if (retention.MaxAgeMs - age < Math.Min(age, TimeSpan.MillisecondsPerDay))
         {
-            Warn($"{Topic} {retention}, so on Apache Kafka some of these records expire within a day.");
+            Warn(_expiresSoon ??= $"{Topic} {retention}, so on Apache Kafka some of these records expire within a day.");
         }
 
         return timestamp;
@@ -182,13 +212,14 @@ internal sealed class RecordImport
             return;
         }
 
-        if (offset < _lastOffsets.GetValueOrDefault((record.Topic, partition)))
+        ref long last = ref CollectionsMarshal.GetValueRefOrAddDefault(_lastOffsets, (record.Topic, partition), out _);
+        if (offset < last)
         {
             Warn("The input has newer records before older ones, and is sent in that order, so a key may end with an "
                 + "outdated value. Sort a download with: jq 'sort_by(.offset)'");
         }
 
-        _lastOffsets[(record.Topic, partition)] = offset;
+        last = offset;
     }
 
     /// <summary>Only warns, because compression decides how much fits.</summary>
@@ -199,7 +230,7 @@ internal sealed class RecordImport
             _sizes[partition] = _sizes.GetValueOrDefault(partition) + bytes;
             if (_sizes[partition] > retention.MaxBytes)
             {
-                Warn($"{Topic} {retention}. The input is larger, so retention may delete its first records.");
+                Warn(_exceedsSize ??= $"{Topic} {retention}. The input is larger, so retention may delete its first records.");
             }
         }
     }

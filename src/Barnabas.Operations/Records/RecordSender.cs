@@ -19,13 +19,16 @@ internal sealed class RecordSender(ProducerOptions options, RecordImport import,
     /// <inheritdoc cref="PartImport.NeedsJson"/>
     public bool NeedsJson() => import.NeedsJson();
 
+    /// <inheritdoc cref="PartImport.UsesSchema"/>
+    public bool KeysUseSchema() => import.KeysUseSchema();
+
     /// <summary>For plain input, which has no timestamp or partition of its own.</summary>
     /// <exception cref="FormatException">The record is refused. The message says why, and how to override the check.</exception>
-    public void Send(byte[]? key, byte[]? value, Headers? headers, DeliveryCallback callback) =>
-        Send(import.Prepare(key, value, headers), callback);
+    public void Send(byte[]? key, byte[]? value, Headers? headers, Func<DeliveryCallback> nextCallback) =>
+        Send(import.Prepare(key, value, headers), nextCallback);
 
     /// <exception cref="FormatException">The record is refused. The message says why, and how to override the check.</exception>
-    public void Send(in ExportRecord record, DeliveryCallback callback) => Send(import.Prepare(record), callback);
+    public void Send(in ExportRecord record, Func<DeliveryCallback> nextCallback) => Send(import.Prepare(record), nextCallback);
 
     /// <summary>Sends one record without blocking the caller's thread, and completes when the brokers have the record.</summary>
     /// <param name="record">The record.</param>
@@ -55,13 +58,14 @@ internal sealed class RecordSender(ProducerOptions options, RecordImport import,
 
     public ValueTask DisposeAsync() => _producer.DisposeAsync();
 
-    private void Send(PreparedRecord prepared, DeliveryCallback callback)
+    /// <summary>Each callback is called once, so the copies of a tombstone get their own.</summary>
+    private void Send(PreparedRecord prepared, Func<DeliveryCallback> nextCallback)
     {
         cancellation.ThrowIfCancellationRequested();
-        _producer.Send(prepared.Record, callback);
+        _producer.Send(prepared.Record, nextCallback());
         foreach (var copy in prepared.Copies)
         {
-            _producer.Send(copy, callback);
+            _producer.Send(copy, nextCallback());
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Unicode;
 using Barnabas.Client.Records;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
@@ -14,6 +15,8 @@ namespace Barnabas.Operations.Records;
 /// <param name="Message">The Protobuf message to encode, or null for the first one.</param>
 internal sealed record SchemaCodec(RemoteSchema Registered, SchemaId Id, string? Message = null)
 {
+    private readonly Lazy<bool> _takesStrings = new(() => Registered.Parsed.Example(null)?.GetValueKind() == JsonValueKind.String);
+
     /// <summary>The JSON never becomes part of an HTML page, so it needs few escapes.</summary>
     public static JsonWriterOptions Readable { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -32,6 +35,9 @@ internal sealed record SchemaCodec(RemoteSchema Registered, SchemaId Id, string?
 
     /// <summary>Whether the JSON may have a member twice, or text for a decimal, which Confluent's console producers accept.</summary>
     public bool IsLenient { get; init; }
+
+    /// <summary>Whether a record is a single string.</summary>
+    public bool TakesStrings => _takesStrings.Value;
 
     /// <summary>The value of the header that names the schema; null if there is none.</summary>
     public static byte[]? IdHeader(IReadOnlyList<Header> headers, bool isKey)
@@ -66,11 +72,17 @@ internal sealed record SchemaCodec(RemoteSchema Registered, SchemaId Id, string?
         return false;
     }
 
+    /// <summary>A schema for strings takes text without quotes, as in <c>-k alice</c>.</summary>
+    public byte[] Quoted(byte[] text) =>
+        text is not [(byte)'"' or (byte)'{', ..] && Utf8.IsValid(text) && TakesStrings && !FitsAnotherBranch(text)
+            ? [(byte)'"', .. JsonEncodedText.Encode(text).EncodedUtf8Bytes, (byte)'"']
+            : text;
+
     /// <summary>Returns the key or the value, and makes the headers agree with it.</summary>
     /// <exception cref="FormatException">The JSON does not fit. The message continues "the value".</exception>
     public byte[] Encode(byte[] json, Headers headers, bool isKey)
     {
-        var payload = new ArrayBufferWriter<byte>();
+        var payload = new ArrayBufferWriter<byte>(json.Length + 1);
         try
         {
             using var document = JsonDocument.Parse(json, Parsing with { AllowDuplicateProperties = IsLenient });
@@ -107,5 +119,25 @@ internal sealed record SchemaCodec(RemoteSchema Registered, SchemaId Id, string?
         }
 
         return payload.WrittenSpan[indexes..].ToArray();
+    }
+
+    /// <summary>A union may also take text such as <c>7</c> or <c>null</c> as JSON, which is how <c>consume</c> prints it.</summary>
+    private bool FitsAnotherBranch(byte[] text)
+    {
+        // Spares a schema without alternatives an exception for each record.
+        if (!Schema.Text.Contains('[', StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        try
+        {
+            Schema.Encode(JsonElement.Parse(text, Parsing), Message, new ArrayBufferWriter<byte>());
+            return true;
+        }
+        catch (Exception e) when (e is JsonException or InvalidPayloadException or InvalidOperationException)
+        {
+            return false;
+        }
     }
 }

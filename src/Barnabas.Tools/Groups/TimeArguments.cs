@@ -10,17 +10,16 @@ internal static partial class TimeArguments
 {
     /// <summary>Milliseconds since the epoch. A time without a zone is UTC, as in Kafka.</summary>
     /// <exception cref="UsageException">The text is not an ISO 8601 date and time.</exception>
-    public static long Instant(string flag, string text)
-    {
-        Match parts = DateTimeForm().Match(text.Trim());
-        string digits = $"{parts.Groups["date"].Value} {parts.Groups["time"].Value}:{Number(parts, "seconds"):00}";
-        if (!parts.Success || !DateTime.TryParseExact(digits, "yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture, DateTimeStyles.None, out DateTime local))
-        {
-            throw new UsageException($"{flag} is '{text}', which is not YYYY-MM-DDTHH:mm:SS.sss, for example 2026-01-31T12:00:00.000.");
-        }
+    public static long Instant(string flag, string text) => Parse(text) is var (clock, offset)
+        ? TimestampOf(clock, offset ?? TimeSpan.Zero)
+        : throw new UsageException($"{flag} is '{text}', which is not YYYY-MM-DDTHH:mm:SS.sss, for example 2026-01-31T12:00:00.000.");
 
-        return ((local.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond) + Milliseconds(parts.Groups["fraction"]) - (OffsetMinutes(parts) * 60_000L);
-    }
+    /// <summary>Reads ISO 8601, where a date alone stands for its start. Null for other text. The offset is null without a zone.</summary>
+    public static (DateTime Clock, TimeSpan? Offset)? DateOrTime(string text) => Parse(text) ?? Parse($"{text.Trim()}T00:00");
+
+    /// <summary>Milliseconds since the epoch, when a clock that is <paramref name="offset"/> ahead of UTC shows this time.</summary>
+    public static long TimestampOf(DateTime clock, TimeSpan offset) =>
+        (clock.Ticks - offset.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond;
 
     /// <summary>Reads now, a duration before now such as <c>2h</c> or <c>2h ago</c>, a date, a date and a time, or a record's timestamp.</summary>
     /// <param name="flag">For the error.</param>
@@ -74,10 +73,19 @@ internal static partial class TimeArguments
         }
     }
 
-    private static int OffsetMinutes(Match parts)
+    private static (DateTime Clock, TimeSpan? Offset)? Parse(string text)
     {
-        int minutes = (int)((Number(parts, "zoneHours") * 60) + Number(parts, "zoneMinutes"));
-        return parts.Groups["zoneSign"].ValueSpan is "-" ? -minutes : minutes;
+        Match parts = DateTimeForm().Match(text.Trim());
+        string digits = $"{parts.Groups["date"].ValueSpan} {parts.Groups["time"].ValueSpan}:{Number(parts, "seconds"):00}";
+        return DateTime.TryParseExact(digits, "yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture, DateTimeStyles.None, out DateTime clock)
+            ? (clock.AddMilliseconds(Milliseconds(parts.Groups["fraction"])), parts.Groups["zone"].Success ? OffsetOf(parts) : null)
+            : null;
+    }
+
+    private static TimeSpan OffsetOf(Match parts)
+    {
+        var offset = TimeSpan.FromMinutes((Number(parts, "zoneHours") * 60) + Number(parts, "zoneMinutes"));
+        return parts.Groups["zoneSign"].ValueSpan is "-" ? -offset : offset;
     }
 
     private static long Number(Match parts, string name) => parts.Groups[name] is { Success: true } group ? long.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
@@ -85,7 +93,7 @@ internal static partial class TimeArguments
     /// <summary>Converts the digits after a decimal point, however many there are: 5 is half a second.</summary>
     private static long Milliseconds(Group digits) => digits.Length == 0 ? 0 : long.Parse(digits.Value.PadRight(3, '0').AsSpan(0, 3), CultureInfo.InvariantCulture);
 
-    [GeneratedRegex(@"^\[?(?<date>\d{4}-\d\d-\d\d)[Tt ](?<time>\d\d:\d\d)(?::(?<seconds>\d\d)(?:[.,](?<fraction>\d+))?)?\s*(?:[Zz]|UTC|(?<zoneSign>[+-])(?<zoneHours>[01]\d)(?::?(?<zoneMinutes>[0-5]\d))?)?\]?$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^\[?(?<date>\d{4}-\d\d-\d\d)[Tt ](?<time>\d\d:\d\d)(?::(?<seconds>\d\d)(?:[.,](?<fraction>\d+))?)?\s*(?<zone>[Zz]|UTC|(?<zoneSign>[+-])(?<zoneHours>[01]\d)(?::?(?<zoneMinutes>[0-5]\d))?)?\]?$", RegexOptions.CultureInvariant)]
     private static partial Regex DateTimeForm();
 
     [GeneratedRegex(@"^(?<sign>[+-])?P(?:(?<days>[+-]?\d+)D)?(?:T(?:(?<hours>[+-]?\d+)H)?(?:(?<minutes>[+-]?\d+)M)?(?:(?<seconds>[+-]?\d+)(?:[.,](?<fraction>\d+))?S)?)?$", RegexOptions.CultureInvariant)]

@@ -1,10 +1,11 @@
 using System.Text;
+using System.Text.Json;
 using Barnabas.Client.Records;
 using Barnabas.Operations.Records;
 
 namespace Barnabas.Tools.Producing;
 
-/// <summary>How the input of <c>barnabas produce</c> becomes records. Immutable.</summary>
+/// <summary>How the input of <c>barnabas produce</c> becomes records. Owned by one thread.</summary>
 internal sealed class InputFormat(string form, TextWriter error)
 {
     public const string Lines = "lines", Json = "json", Whole = "whole";
@@ -21,11 +22,22 @@ internal sealed class InputFormat(string form, TextWriter error)
 
     public byte[]? KeySeparator { get; init; }
 
+    public EventKey? KeyField { get; init; }
+
+    public EventTime? TimestampField { get; init; }
+
     public byte[]? NullMarker { get; init; }
 
     public bool KeepsBytes { get; init; }
 
-    public bool MayHaveKeys => IsJson || Key is not null || KeySeparator is not null;
+    public bool MayHaveKeys => IsJson || Key is not null || KeySeparator is not null || KeyField is not null;
+
+    public bool MayHaveTimestamps => IsJson || TimestampField is not null;
+
+    private JsonRecords Exports => field ??= new JsonRecords();
+
+    private (string Key, ExportPart Value)[] AddedHeaders =>
+        field ??= [.. (Headers ?? []).Select(static header => (header.Key, new ExportPart(header.Value)))];
 
     /// <summary>A whole file keeps every byte.</summary>
     public RecordInput Open(Stream stream) => _isWhole ? new RecordInput(stream) : RecordInput.Open(stream, KeepsBytes);
@@ -42,6 +54,16 @@ internal sealed class InputFormat(string form, TextWriter error)
         if ((_isWhole ? input.ReadAll() : input.ReadLine()) is not { } line)
         {
             return false;
+        }
+
+        if (KeyField is not null || TimestampField is not null)
+        {
+            if (line.AsSpan().ContainsAnyExcept(" \t\r"u8))
+            {
+                sender.Send(EventOf(line, sender), sent.CallbacksOf(input.Line));
+            }
+
+            return true;
         }
 
         // Without the separator, a blank line cannot be a record.
@@ -65,7 +87,7 @@ internal sealed class InputFormat(string form, TextWriter error)
 
         if (KeySeparator is null)
         {
-            sender.Send(Key, OrNull(line), Headers, sent.CallbackOf(input.Line));
+            sender.Send(Key, OrNull(line), Headers, sent.CallbacksOf(input.Line));
             return true;
         }
 
@@ -75,11 +97,31 @@ internal sealed class InputFormat(string form, TextWriter error)
             throw new FormatException($"it lacks the key separator '{Encoding.UTF8.GetString(KeySeparator)}'.");
         }
 
-        sender.Send(OrNull(line[..end]), OrNull(line[(end + KeySeparator.Length)..]), Headers, sent.CallbackOf(input.Line));
+        sender.Send(OrNull(line[..end]), OrNull(line[(end + KeySeparator.Length)..]), Headers, sent.CallbacksOf(input.Line));
         return true;
     }
 
     private byte[]? OrNull(byte[] text) => NullMarker is not null && text.AsSpan().SequenceEqual(NullMarker) ? null : text;
+
+    /// <summary>The value is the unchanged line.</summary>
+    private ExportRecord EventOf(byte[] line, RecordSender sender)
+    {
+        bool hasKeySchema = KeyField is not null && sender.KeysUseSchema();
+        try
+        {
+            using var json = JsonDocument.Parse(line, SchemaCodec.Parsing);
+            ExportPart key = KeyField?.Of(json.RootElement, hasKeySchema) ?? new ExportPart(Key);
+            return new ExportRecord(key, new ExportPart(line), AddedHeaders) { Timestamp = TimestampField?.Of(json.RootElement) };
+        }
+        catch (JsonException e)
+        {
+            throw RecordInput.NotJson(e);
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new FormatException("one of its strings is not valid Unicode.", e);
+        }
+    }
 
     private bool SendJson(RecordInput input, RecordSender sender, SentRecords sent)
     {
@@ -89,14 +131,13 @@ internal sealed class InputFormat(string form, TextWriter error)
             return false;
         }
 
-        ExportRecord record = JsonRecords.Read(json.RootElement);
+        ExportRecord record = Exports.Read(json.RootElement);
         if (Headers is not null)
         {
-            var added = Headers.Select(static header => (header.Key, new ExportPart(header.Value)));
-            record = record with { Headers = [.. record.Headers, .. added] };
+            record = record with { Headers = [.. record.Headers, .. AddedHeaders] };
         }
 
-        sender.Send(Key is null ? record : record with { Key = new ExportPart(Key), KeyHash = null }, sent.CallbackOf(input.Line));
+        sender.Send(Key is null ? record : record with { Key = new ExportPart(Key), KeyHash = null }, sent.CallbacksOf(input.Line));
         return true;
     }
 }

@@ -4,32 +4,47 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Barnabas.Operations.Records;
 using Barnabas.Schemas.Wire;
-using Barnabas.Tools.CommandLine;
 
 namespace Barnabas.Tools.Producing;
 
-/// <summary>Reads a record as <c>--output json</c> and the console's download write it. Stateless.</summary>
-internal static class JsonRecords
+/// <summary>Reads records as <c>--output json</c> and the console's download write them. Owned by one thread.</summary>
+internal sealed class JsonRecords
 {
     private const string NotUnicode = "it is not valid Unicode; save the file as UTF-8.";
+    private const string Advice = "to send each line as a value, leave out --input json";
 
-    private static readonly PartNames Key = new("key"), Value = new("value");
+    private static readonly PartMembers Key = new(
+        ExportMember.Key, ExportMember.KeyBase64, ExportMember.KeyFormat, ExportMember.KeySchema, ExportMember.KeyChecksum);
 
-    private static readonly string[] HeaderMembers = ["key", "value", "valueBase64"];
+    private static readonly PartMembers Value = new(
+        ExportMember.Value, ExportMember.ValueBase64, ExportMember.ValueFormat, ExportMember.ValueSchema, ExportMember.ValueChecksum);
 
-    private static readonly string[] Members =
-    [
-        "key", "keyBase64", "value", "valueBase64", "headers", "timestamp", "partition",
-        "topic", "offset", "deliveryCount", "transaction", "keyFormat", "valueFormat", "keySchema", "valueSchema",
-        "keyChecksum", "valueChecksum", "partitionCount", "keyHash",
-    ];
+    private readonly ExportMembers _record = new("a record", Enum.GetValues<ExportMember>(), Advice);
+
+    private readonly ExportMembers _header =
+        new("a header", [ExportMember.Key, ExportMember.Value, ExportMember.ValueBase64], "it has a key and a value");
+
+    /// <summary>The text of a string in UTF-8, and any other value as it is written.</summary>
+    /// <exception cref="InvalidOperationException">The string is not valid Unicode.</exception>
+    public static byte[]? BytesOf(JsonElement value)
+    {
+        ReadOnlySpan<byte> written = JsonMarshal.GetRawUtf8Value(value);
+        return value.ValueKind switch
+        {
+            JsonValueKind.Null => null,
+            JsonValueKind.String when !written.Contains((byte)'\\') && Utf8.IsValid(written) => written[1..^1].ToArray(),
+            JsonValueKind.String => Encoding.UTF8.GetBytes(value.GetString()!),
+            _ => written.ToArray(),
+        };
+    }
 
     /// <exception cref="FormatException">It is no record.</exception>
-    public static ExportRecord Read(JsonElement json)
+    public ExportRecord Read(JsonElement json)
     {
         try
         {
-            return Convert(json);
+            ReadMembers(json);
+            return Convert();
         }
         catch (InvalidOperationException e)
         {
@@ -37,107 +52,49 @@ internal static class JsonRecords
         }
     }
 
-    private static ExportRecord Convert(JsonElement json)
-    {
-        Check(json);
-        return new ExportRecord(PartOf(json, Key), PartOf(json, Value), [.. HeadersOf(Member(json, "headers"))])
-        {
-            Topic = Member(json, "topic")?.ToString(),
-            Partition = Hint(json, "partition") is { } partition ? int.CreateSaturating(partition) : null,
-            PartitionCount = (int?)Hint(json, "partitionCount"),
-            KeyHash = (int?)Hint(json, "keyHash"),
-            Offset = Hint(json, "offset"),
-
-            // Records from before Kafka 0.10 have -1.
-            Timestamp = Number(json, "timestamp") is { } time and not -1 ? time : null,
-        };
-    }
-
-    private static void Check(JsonElement json)
-    {
-        const string Advice = "to send each line as a value, leave out --input json";
-        if (json.ValueKind != JsonValueKind.Object)
-        {
-            throw new FormatException($"it is not a JSON object; {Advice}.");
-        }
-
-        if (!Utf8.IsValid(JsonMarshal.GetRawUtf8Value(json)))
-        {
-            throw new FormatException(NotUnicode);
-        }
-
-        CheckMembers(json, "a record", Members, Advice);
-        if (!json.TryGetProperty("value", out _) && Member(json, "valueBase64") is null)
-        {
-            throw new FormatException("it has no value; a tombstone needs \"value\": null.");
-        }
-
-        if (Member(json, "transaction") is { } state)
-        {
-            throw new FormatException($"its transaction is {state}; remove the record, or that member to send it anyway.");
-        }
-    }
-
-    private static void CheckMembers(JsonElement json, string owner, string[] known, string advice)
-    {
-        Span<bool> isSeen = stackalloc bool[known.Length];
-        isSeen.Clear();
-        foreach (JsonProperty member in json.EnumerateObject())
-        {
-            int index = Array.IndexOf(known, member.Name);
-            if (index < 0)
-            {
-                throw new FormatException($"{owner} has no member '{member.Name}'; {Suggestion.For(member.Name, known, advice)}");
-            }
-
-            if (isSeen[index])
-            {
-                throw new FormatException($"it has the member '{member.Name}' twice.");
-            }
-
-            isSeen[index] = true;
-        }
-    }
-
     private static JsonElement? Member(JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out JsonElement member) && member.ValueKind != JsonValueKind.Null ? member : null;
 
-    private static long? Number(JsonElement json, string name) => Member(json, name) switch
+    private static long? Number(JsonElement? member, string name) => member switch
     {
         null => null,
-        { ValueKind: JsonValueKind.Number } member when member.TryGetDecimal(out decimal number) && decimal.IsInteger(number) =>
+        { ValueKind: JsonValueKind.Number } plain when plain.TryGetInt64(out long number) => number,
+        { ValueKind: JsonValueKind.Number } other when other.TryGetDecimal(out decimal number) && decimal.IsInteger(number) =>
             long.CreateSaturating(number),
         _ => throw new FormatException($"its {name} is not a whole number."),
     };
 
-    /// <summary>A number that a record can be sent without.</summary>
-    private static long? Hint(JsonElement json, string name) =>
-        Member(json, name) is { ValueKind: JsonValueKind.Number } ? Number(json, name) : null;
-
-    private static ExportPart PartOf(JsonElement json, PartNames names)
+    private static ExportPart PartOf(ExportMembers members, PartMembers part)
     {
-        byte[]? bytes = Member(json, names.Base64) switch
+        byte[]? bytes = members[part.Base64] switch
         {
             null => null,
             { ValueKind: JsonValueKind.String } exact when exact.TryGetBytesFromBase64(out byte[]? decoded) => decoded,
-            _ => throw new FormatException($"its {names.Base64} is not Base64."),
+            _ => throw new FormatException($"its {ExportMembers.NameOf(part.Base64)} is not Base64."),
         };
-        if (!json.TryGetProperty(names.Text, out JsonElement text) || (text.ValueKind == JsonValueKind.Null && bytes is null))
+        JsonElement? text = members[part.Text];
+        if (!members.Has(part.Text) || (text is null && bytes is null))
         {
             return new ExportPart(null, bytes);
         }
 
-        string? format = Member(json, names.Format)?.ToString();
-        SchemaLabel? schema = format is "Hex" or "Text" ? null : LabelOf(Member(json, names.Schema), names.Schema);
+        string? format = members[part.Format]?.ToString();
+        SchemaLabel? schema = format is "Hex" or "Text" ? null : LabelOf(members[part.Schema], ExportMembers.NameOf(part.Schema));
 
         // The console names the format, and puts decoded JSON inside a string.
-        bool isJson = text.ValueKind != JsonValueKind.String || (schema is not null && format is null);
-        return new ExportPart(isJson ? JsonMarshal.GetRawUtf8Value(text).ToArray() : Bytes(text), bytes)
+        bool isJson = text?.ValueKind != JsonValueKind.String || (schema is not null && format is null);
+        byte[]? shown = text switch
+        {
+            null => "null"u8.ToArray(),
+            { } json when isJson => JsonMarshal.GetRawUtf8Value(json).ToArray(),
+            { } quoted => BytesOf(quoted),
+        };
+        return new ExportPart(shown, bytes)
         {
             IsJson = isJson,
             Format = format,
             Schema = schema,
-            Checksum = bytes is null ? null : Member(json, names.Checksum)?.ToString(),
+            Checksum = bytes is null ? null : members[part.Checksum]?.ToString(),
         };
     }
 
@@ -151,37 +108,65 @@ internal static class JsonRecords
 
         SchemaId id = Guid.TryParse(Member(schema, "guid")?.ToString(), out Guid guid)
             ? new SchemaId(guid)
-            : new SchemaId(int.CreateSaturating(Number(schema, "id") ?? throw new FormatException($"its {name} has no id.")));
+            : new SchemaId(int.CreateSaturating(Number(Member(schema, "id"), "id") ?? throw new FormatException($"its {name} has no id.")));
         return new SchemaLabel(id, Member(schema, "message")?.ToString());
     }
 
-    private static byte[]? Bytes(JsonElement value) => value.ValueKind switch
+    private void ReadMembers(JsonElement json)
     {
-        JsonValueKind.Null => null,
-        JsonValueKind.String => Encoding.UTF8.GetBytes(value.GetString()!),
-        _ => JsonMarshal.GetRawUtf8Value(value).ToArray(),
+        if (json.ValueKind != JsonValueKind.Object)
+        {
+            throw new FormatException($"it is not a JSON object; {Advice}.");
+        }
+
+        if (!Utf8.IsValid(JsonMarshal.GetRawUtf8Value(json)))
+        {
+            throw new FormatException(NotUnicode);
+        }
+
+        _record.Read(json);
+        if (!_record.Has(ExportMember.Value) && _record[ExportMember.ValueBase64] is null)
+        {
+            throw new FormatException("it has no value; a tombstone needs \"value\": null.");
+        }
+
+        if (_record[ExportMember.Transaction] is { } state)
+        {
+            throw new FormatException($"its transaction is {state}; remove the record, or that member to send it anyway.");
+        }
+    }
+
+    private ExportRecord Convert() => new(PartOf(_record, Key), PartOf(_record, Value), HeadersOf(_record[ExportMember.Headers]))
+    {
+        Topic = _record[ExportMember.Topic]?.ToString(),
+        Partition = Hint(ExportMember.Partition) is { } partition ? int.CreateSaturating(partition) : null,
+        PartitionCount = (int?)Hint(ExportMember.PartitionCount),
+        KeyHash = (int?)Hint(ExportMember.KeyHash),
+        Offset = Hint(ExportMember.Offset),
+
+        // Records from before Kafka 0.10 have -1.
+        Timestamp = Number(_record[ExportMember.Timestamp], "timestamp") is { } time and not -1 ? time : null,
     };
 
-    private static IEnumerable<(string, ExportPart)> HeadersOf(JsonElement? headers) => headers switch
+    /// <summary>A number that a record can be sent without.</summary>
+    private long? Hint(ExportMember member) =>
+        _record[member] is { ValueKind: JsonValueKind.Number } number ? Number(number, ExportMembers.NameOf(member)) : null;
+
+    private (string, ExportPart)[] HeadersOf(JsonElement? headers) => headers switch
     {
         null => [],
-        { ValueKind: JsonValueKind.Object } named => named.EnumerateObject().Select(static one => (one.Name, new ExportPart(Bytes(one.Value)))),
-        { ValueKind: JsonValueKind.Array } listed => listed.EnumerateArray().Select(HeaderOf),
+        { ValueKind: JsonValueKind.Array } listed => listed.GetArrayLength() == 0 ? [] : [.. listed.EnumerateArray().Select(HeaderOf)],
+        { ValueKind: JsonValueKind.Object } named =>
+            [.. named.EnumerateObject().Select(static one => (one.Name, new ExportPart(BytesOf(one.Value))))],
         _ => throw new FormatException("its headers are not a list."),
     };
 
-    private static (string, ExportPart) HeaderOf(JsonElement json)
+    private (string, ExportPart) HeaderOf(JsonElement json)
     {
         string key = Member(json, "key")?.ToString() ?? throw new FormatException("one of its headers has no key.");
-        CheckMembers(json, "a header", HeaderMembers, "it has a key and a value");
-        return (key, PartOf(json, Value));
+        _header.Read(json);
+        return (key, PartOf(_header, Value));
     }
 
-    private sealed record PartNames(string Text, string Base64, string Format, string Schema, string Checksum)
-    {
-        public PartNames(string name)
-            : this(name, $"{name}Base64", $"{name}Format", $"{name}Schema", $"{name}Checksum")
-        {
-        }
-    }
+    private sealed record PartMembers(ExportMember Text, ExportMember Base64, ExportMember Format, ExportMember Schema, ExportMember Checksum);
 }

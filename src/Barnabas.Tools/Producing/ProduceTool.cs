@@ -36,12 +36,18 @@ internal sealed class ProduceTool : Tool
         + "It encodes and hashes like the topic's newest records. If they have a schema, write the records as JSON.";
 
     internal override string[] Examples =>
-        ["orders -k alice -H source:web", "prices --key-separator : --null-marker NULL", "copy --input json --file orders.json"];
+    [
+        "orders -k alice -H source:web",
+        "prices --key-separator : --null-marker NULL",
+        "payments --file payments.jsonl --key-field merchant.id --timestamp-field time",
+        "copy --input json --file orders.json",
+    ];
 
     internal override IEnumerable<Option> Options =>
     [
-        Key, KeySeparator, NullMarker, Header, Partition, Partitioner, InputFile, Input, Registry, ValueSchema, KeySchema, Raw,
-        KeepPartitions, ByKey, NewTimestamps, KeepTimestamps, PreferBase64, .. Connection.All,
+        Key, KeySeparator, NullMarker, KeyField, TimestampField, TimeZone, Header, Partition, Partitioner, InputFile, Input,
+        Registry, ValueSchema, KeySchema, Raw, KeepPartitions, ByKey, NewTimestamps, KeepTimestamps, PreferBase64,
+        .. Connection.All,
     ];
 
     internal override IEnumerable<Argument> Arguments => [Topic];
@@ -77,7 +83,7 @@ internal sealed class ProduceTool : Tool
     private Option<bool> NewTimestamps { get; } = Flags.Switch("--new-timestamps", "With --input json: gives the records the current time.");
 
     private Option<bool> KeepTimestamps { get; } =
-        Flags.Switch("--keep-timestamps", "With --input json: also sends records that are older than the topic's retention.");
+        Flags.Switch("--keep-timestamps", "With --input json or --timestamp-field: also sends records that are older than the topic's retention.");
 
     private Option<bool> PreferBase64 { get; } =
         Flags.Switch("--prefer-base64", "With --input json: sends keyBase64 and valueBase64, even if key or value differs.");
@@ -87,6 +93,15 @@ internal sealed class ProduceTool : Tool
 
     private Option<string?> NullMarker { get; } =
         Flags.Text("--null-marker", "text", "A key or value with this text is null. A null value is a tombstone.");
+
+    private Option<string?> KeyField { get; } =
+        Flags.Text("--key-field", "path", "Takes the key from this field of each JSON line, such as id or customer.id.");
+
+    private Option<string?> TimestampField { get; } = Flags.Text(
+        "--timestamp-field", "path", "Takes the timestamp from this field: ISO 8601, or seconds, ms, microseconds or nanoseconds since 1970.");
+
+    private Option<string?> TimeZone { get; } =
+        Flags.Text(EventTime.ZoneFlag, "zone", "With --timestamp-field: the zone of the times that name none, such as UTC or Europe/Berlin.");
 
     private Option<string?> Registry { get; } =
         Flags.Text("--schema-registry", "url", "The registry with the topic's schemas (default: the cluster's). Also encodes for a topic of plain records.");
@@ -112,6 +127,7 @@ internal sealed class ProduceTool : Tool
             KeyType = run.Get(KeySchema),
             ValueType = run.Get(ValueSchema),
         };
+        choices = run.Has(TimestampField) ? choices with { NewTimestampsAdvice = $"leave out {TimestampField.Name}" } : choices;
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         var withRights = new DescribeTopicsOptions { IncludeAuthorizedOperations = true };
         var topic = await KnownTopic.DescribeAsync(run, admin, choices.Topic, withRights).ConfigureAwait(false);
@@ -123,7 +139,7 @@ internal sealed class ProduceTool : Tool
         }
 
         var sampling = SampleAsync(run, admin, topic, choices, format);
-        var settings = format.IsJson && !topic.Denies(AclOperation.DescribeConfigs)
+        var settings = format.MayHaveTimestamps && !topic.Denies(AclOperation.DescribeConfigs)
             ? await KnownTopic.SettingsAsync(run, admin, topic.Name).ConfigureAwait(false)
             : null;
         using ToolRegistry? registry = choices.IsAllRaw
@@ -140,6 +156,12 @@ internal sealed class ProduceTool : Tool
             OnWarning = run.Context.Error.WriteLine,
             OnSchema = sent.OnSchema,
         };
+        if (run.Has(TimestampField) && import.ReplacesTimestamps)
+        {
+            throw new ToolException($"{topic.Name} has message.timestamp.type=LogAppendTime, so it would replace the timestamps. "
+                + $"Set that key to CreateTime, or leave out {TimestampField.Name}.");
+        }
+
         if (file is null && run.Context.IsInputTerminal)
         {
             run.Context.Error.WriteLine($"Type a record on each line; {(OperatingSystem.IsWindows() ? "Ctrl-Z and Enter" : "Ctrl-D")} ends.");
@@ -214,8 +236,9 @@ internal sealed class ProduceTool : Tool
         string form = run.Get(Input) ?? InputFormat.Lines;
         Option[] meaningless = form switch
         {
-            InputFormat.Lines or InputFormat.Whole => [KeepPartitions, ByKey, NewTimestamps, KeepTimestamps, PreferBase64],
-            InputFormat.Json => [KeySeparator, NullMarker],
+            InputFormat.Lines => [KeepPartitions, ByKey, NewTimestamps, PreferBase64],
+            InputFormat.Whole => [KeepPartitions, ByKey, NewTimestamps, PreferBase64, KeyField, TimestampField],
+            InputFormat.Json => [KeySeparator, NullMarker, KeyField, TimestampField],
             _ => throw new UsageException($"{Input.Name} is '{form}'; it is lines, whole or json."),
         };
         run.Refuse($"{Input.Name} {form}", meaningless);
@@ -226,7 +249,17 @@ internal sealed class ProduceTool : Tool
 
         if (run.Has(Key))
         {
-            run.Refuse(Key.Name, KeySeparator);
+            run.Refuse(Key.Name, KeySeparator, KeyField);
+        }
+
+        if (!run.Has(TimestampField) && run.Has(TimeZone))
+        {
+            throw new UsageException($"{TimeZone.Name} needs {TimestampField.Name}.");
+        }
+
+        if (!run.Has(TimestampField) && run.Has(KeepTimestamps) && form != InputFormat.Json)
+        {
+            throw new UsageException($"{KeepTimestamps.Name} needs {TimestampField.Name} or {Input.Name} {InputFormat.Json}.");
         }
 
         if (run.Get(KeySeparator) is "")
@@ -237,16 +270,30 @@ internal sealed class ProduceTool : Tool
         var headers = run.All(Header).Select(text => text.Split(':', 2) is [[_, ..] name, var value]
             ? new Header(name, Encoding.UTF8.GetBytes(value))
             : throw new UsageException($"{Header.Name} needs a colon after the name, as in source:web."));
+        TimeZoneInfo? zone = run.Get(TimeZone) is { } zoneName ? EventTime.ZoneNamed(zoneName) : null;
         return new InputFormat(form, run.Context.Error)
         {
             Key = BytesOf(Key),
             Headers = run.Has(Header) ? new Headers(headers) : null,
             KeySeparator = BytesOf(KeySeparator),
             NullMarker = BytesOf(NullMarker),
+            KeyField = FieldOf(run, KeyField) is { } key ? new EventKey(key) : null,
+            TimestampField = FieldOf(run, TimestampField) is { } time ? new EventTime(time, zone) : null,
             KeepsBytes = run.Has(Raw),
         };
 
         byte[]? BytesOf(Option<string?> flag) => run.Get(flag) is { } text ? Encoding.UTF8.GetBytes(text) : null;
+    }
+
+    private EventField? FieldOf(Invocation run, Option<string?> flag)
+    {
+        if (run.Get(flag) is not { } path)
+        {
+            return null;
+        }
+
+        run.Refuse(flag.Name, KeySeparator, NullMarker);
+        return new EventField(flag.Name, path);
     }
 
     private async Task<ProducerOptions> OptionsAsync(Invocation run)

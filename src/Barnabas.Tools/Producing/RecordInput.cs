@@ -38,6 +38,10 @@ internal sealed class RecordInput(Stream stream)
         return new RecordInput(text) { KeepsBytes = keepsBytes };
     }
 
+    /// <summary>Leaves out the parser's position, which does not count from the start of the input.</summary>
+    public static FormatException NotJson(JsonException error) =>
+        new($"it is not valid JSON ({error.Message.Split(" LineNumber:")[0].TrimEnd('.')}).", error);
+
     /// <summary>Null at the end.</summary>
     /// <exception cref="FormatException">The line is too long, or not text.</exception>
     public byte[]? ReadLine()
@@ -140,7 +144,7 @@ internal sealed class RecordInput(Stream stream)
         }
         catch (JsonException e)
         {
-            throw new FormatException($"it is not valid JSON ({e.Message.Split(" LineNumber:")[0].TrimEnd('.')}).", e);
+            throw NotJson(e);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
@@ -13,6 +14,9 @@ internal sealed class SentRecords(string topic)
     private readonly Lock _gate = new();
     private readonly Dictionary<int, (long Count, long LastOffset)> _partitions = [];
     private volatile string[] _schemas = [];
+    private Stack<Receipt> _spare = [], _returned = [];
+    private Func<DeliveryCallback>? _nextCallback;
+    private long _line;
     private long _lastSentLine;
     private long _failedLine = long.MaxValue;
     private Exception? _cause;
@@ -20,23 +24,45 @@ internal sealed class SentRecords(string topic)
 
     public bool HasFailed => _error is not null;
 
-    public DeliveryCallback CallbackOf(long line) => (place, failure) => OnDelivery(line, place, failure);
+    /// <summary>Makes the callbacks for the records of a line, until the next call. Only the thread that reads the input uses this.</summary>
+    public Func<DeliveryCallback> CallbacksOf(long line)
+    {
+        _line = line;
+        return _nextCallback ??= NextCallback;
+    }
 
     /// <summary>Only the thread that reads the input calls this.</summary>
     public void OnSchema(string name) => _schemas = [.. _schemas, name];
 
-    private void OnDelivery(long line, RecordMetadata place, KafkaException? failure)
+    private DeliveryCallback NextCallback()
+    {
+        if (_spare.Count == 0)
+        {
+            lock (_gate)
+            {
+                (_spare, _returned) = (_returned, _spare);
+            }
+        }
+
+        Receipt receipt = _spare.TryPop(out Receipt? spare) ? spare : new Receipt(this);
+        receipt.Line = _line;
+        return receipt.Callback;
+    }
+
+    private void OnDelivery(Receipt receipt, in RecordMetadata place, KafkaException? failure)
     {
         if (failure is not null)
         {
-            OnFailure(line, failure);
+            OnFailure(receipt.Line, failure);
             return;
         }
 
         lock (_gate)
         {
-            _partitions[place.Partition] = (_partitions.GetValueOrDefault(place.Partition).Count + 1, place.Offset);
-            _lastSentLine = Math.Max(_lastSentLine, line);
+            ref var partition = ref CollectionsMarshal.GetValueRefOrAddDefault(_partitions, place.Partition, out _);
+            partition = (partition.Count + 1, place.Offset);
+            _lastSentLine = Math.Max(_lastSentLine, receipt.Line);
+            _returned.Push(receipt);
         }
     }
 
@@ -87,5 +113,13 @@ internal sealed class SentRecords(string topic)
         });
         run.Results.Tell(encoding);
         run.Report(topic, $"has {Wording.Count(total, "new record")}");
+    }
+
+    /// <summary>Remembers a record's line until its delivery. Reused, because the collector would have to move each new one while it waits.</summary>
+    private sealed class Receipt(SentRecords sent)
+    {
+        public long Line { get; set; }
+
+        public DeliveryCallback Callback => field ??= (place, failure) => sent.OnDelivery(this, place, failure);
     }
 }
