@@ -1,4 +1,5 @@
 using Barnabas.Operations.Decoding;
+using Barnabas.Operations.Records;
 
 namespace Barnabas.WebConsole.Records;
 
@@ -18,7 +19,7 @@ internal sealed record RecordQuery
     /// <summary>The offset, or the time in milliseconds since 1970.</summary>
     public long At { get; init; }
 
-    /// <summary>Records with a later time than this are left out, in milliseconds since 1970.</summary>
+    /// <summary>Records from this time on are left out, in milliseconds since 1970.</summary>
     public long? Until { get; init; }
 
     public int? Partition { get; init; }
@@ -55,7 +56,7 @@ internal sealed record RecordQuery
     internal int PageSize => After is null ? RecordSearch.PageSize : RecordSearch.TailSize;
 
     /// <summary>Timestamps need not ascend, so offsets alone cannot tell whether a record is within the times of the query.</summary>
-    public bool Covers(long timestamp) => (From != Origin.Time || timestamp >= At) && !(timestamp > Until);
+    public bool Covers(long timestamp) => new TimeSlice(From == Origin.Time ? At : null, Until).Covers(timestamp);
 
     /// <summary>Null detects the format.</summary>
     internal sealed record ExportFormats(Format? Key = null, Format? Value = null);

@@ -55,8 +55,7 @@ internal sealed class SearchScope(TopicFacts topic, PartitionFacts[] reached)
         long?[] cuts = new long?[topic.Partitions.Length];
         if (query is { From: RecordQuery.Origin.Newest, Until: { } until })
         {
-            long firstLater = Math.Clamp(until, -1, long.MaxValue - 1) + 1;
-            await call.Session.Brokers.ListOffsetsAsync(reached, firstLater, (partition, offset) => cuts[partition.Index] = offset);
+            await call.Session.Brokers.ListOffsetsAsync(reached, Math.Max(until, 0), (partition, offset) => cuts[partition.Index] = offset);
         }
 
         var positions = (query.TopicId ?? topic.Id) == topic.Id ? query.After : null;

@@ -3,6 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
 using Barnabas.Operations.Offsets;
+using Barnabas.Operations.Records;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Running;
 
@@ -14,13 +15,11 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
     /// <summary>From this many offsets on, the user hears why the command goes on after its last record.</summary>
     private const int NotableOffsets = 1_000_000;
 
-    private long? Since { get; init; }
-
-    private long? Until { get; init; }
+    private TimeSlice Times { get; init; }
 
     /// <summary>
     /// A partition begins at its first record from <paramref name="since"/> on. Brokers index only
-    /// ascending times, so it is read to its end. Only a group stops at its first record after the other time, because it would commit that record.
+    /// ascending times, so it is read to its end. Only a group stops at its first record from the other time on, because it would commit that record.
     /// </summary>
     public static async Task<ConsumeRange> FindAsync(
         Invocation run, IAdminClient admin, TopicPartition[] partitions, IsolationLevel isolation, long? since, long? until,
@@ -34,7 +33,7 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
             FindOrEndAsync(since is { } first ? OffsetSpec.ForTimestamp(first) : OffsetSpec.Earliest)).ConfigureAwait(false);
         var stable = found[0];
         var starts = found[1];
-        var cuts = until is { } last ? await FindOrEndAsync(OffsetSpec.ForTimestamp(last + 1)).ConfigureAwait(false) : written;
+        var cuts = until is { } later ? await FindOrEndAsync(OffsetSpec.ForTimestamp(later)).ConfigureAwait(false) : written;
         var ends = isGroup ? cuts : written;
         long behind = partitions.Sum(id => written[id] - cuts[id]);
         if (behind > (isGroup ? 0 : NotableOffsets))
@@ -50,7 +49,7 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
             run.Context.Error.WriteLine($"An open transaction holds {held} back from offset {stable[held]} on; --uncommitted reads past it.");
         }
 
-        return new ConsumeRange(starts, ends) { Since = since, Until = until };
+        return new ConsumeRange(starts, ends) { Times = new TimeSlice(since, until) };
 
         async Task<Dictionary<TopicPartition, long>> FindOrEndAsync(OffsetSpec spec) =>
             (await all.FindAsync(partitions, spec).ConfigureAwait(false)).ToDictionary(
@@ -70,9 +69,9 @@ internal sealed record ConsumeRange(IReadOnlyDictionary<TopicPartition, long> St
             : throw new ToolException($"{only} has no offset {offset}: it starts at {Starts[only]}, and ends at {Ends[only]}.");
     }
 
-    public bool IsTooNew(ConsumerRecord<byte[]?, byte[]?> record) => record.Timestamp > Until;
+    public bool IsTooNew(ConsumerRecord<byte[]?, byte[]?> record) => Times.IsTooNew(record.Timestamp);
 
     /// <summary>Timestamps need not ascend. A record that arrives during the run is new, whatever its producer's clock says.</summary>
     public bool IsTooOld(ConsumerRecord<byte[]?, byte[]?> record) =>
-        record.Timestamp < Since && record.Offset < Ends.GetValueOrDefault(record.TopicPartition);
+        Times.IsTooOld(record.Timestamp) && record.Offset < Ends.GetValueOrDefault(record.TopicPartition);
 }

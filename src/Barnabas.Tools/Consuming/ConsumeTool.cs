@@ -64,7 +64,8 @@ internal sealed class ConsumeTool : Tool
 
     private Option<string?> Since { get; } = Flags.Text("--since", "time", "Starts at now, a while ago such as 2h, or a time such as 2026-01-31T12:00 (UTC).");
 
-    private Option<string?> Until { get; } = Flags.Text("--until", "time", "Ends at such a time, or with 'end' after the records that are there now.");
+    private Option<string?> Until { get; } = Flags.Text(
+        "--until", "time", "Ends just before such a time, so that consecutive slices do not overlap, or with 'end' after the records that are there now.");
 
     private Option<bool> Follow { get; } = Flags.Switch("--follow", "Waits for more after --last.").Or("-f");
 

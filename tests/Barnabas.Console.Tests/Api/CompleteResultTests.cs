@@ -30,11 +30,11 @@ public sealed class CompleteResultTests(Shop shop)
         await shop.Site.FillAsync<string>(
             "clocks-long", 1, 10_100, static number => new("", null, Shop.Opening + (number == 10_050 ? 0 : number), null, "value"));
 
-        var page = await shop.Site.CallAsync("POST records/search?topic=clocks-long", new { until = Shop.Opening + 2 });
+        var page = await shop.Site.CallAsync("POST records/search?topic=clocks-long", new { until = Shop.Opening + 3 });
         string found = OffsetsOf(page);
         while (page["rest"]!.AsArray() is [_, ..] rest)
         {
-            page = await shop.Site.CallAsync("POST records/search?topic=clocks-long", new { until = Shop.Opening + 2, rest });
+            page = await shop.Site.CallAsync("POST records/search?topic=clocks-long", new { until = Shop.Opening + 3, rest });
             found = $"{found} {OffsetsOf(page)}".Trim();
         }
 

@@ -8,13 +8,13 @@ namespace Barnabas.WebConsole.Tests.Api;
 public sealed class RecordChoiceTests(Shop shop)
 {
     [Theory]
-    [InlineData("newest", 10)]
-    [InlineData("oldest", 10)]
-    [InlineData("time", 5)]
-    public async Task A_search_ends_at_its_end_time(string from, int records)
+    [InlineData("newest", 9)]
+    [InlineData("oldest", 9)]
+    [InlineData("time", 4)]
+    public async Task A_search_ends_before_its_end_time(string from, int records)
     {
         var found = await SearchAsync("shop.orders", new { from, at = Shop.Opening + 5000, until = Shop.Opening + 9000 });
-        Assert.Equal((records, Shop.Opening + 9000), (found.Count, found.Max(static record => (long)record!["timestamp"]!)));
+        Assert.Equal((records, Shop.Opening + 8000), (found.Count, found.Max(static record => (long)record!["timestamp"]!)));
     }
 
     [Fact]

@@ -53,6 +53,22 @@ public sealed class ConsumeTests : Workstation
     }
 
     [Fact]
+    public async Task Consecutive_slices_have_each_record_once()
+    {
+        long noon = TimeProvider.System.GetUtcNow().AddHours(-1).ToUnixTimeMilliseconds();
+        await using var producer = Kafka.CreateProducer<string, string>();
+        foreach (int ms in (int[])[-1, 0, 999, 1000, 1999, 2000])
+        {
+            await producer.SendAsync(new("orders", 0, noon + ms, "key", $"{ms}"));
+        }
+
+        Assert.Equal(["0", "999"], await LinesAsync($"consume orders --since {noon} --until {noon + 1000}"));
+        Assert.Equal(["1000", "1999"], await LinesAsync($"consume orders --since {noon + 1000} --until {noon + 2000}"));
+        Assert.Equal(["-1", "0", "999"], await LinesAsync($"consume orders --group billing --until {noon + 1000}"));
+        Assert.Equal(["1000", "1999"], await LinesAsync($"consume orders --group billing --until {noon + 2000}"));
+    }
+
+    [Fact]
     public async Task Timestamps_may_be_out_of_order()
     {
         await using var producer = Kafka.CreateProducer<string, string>();
