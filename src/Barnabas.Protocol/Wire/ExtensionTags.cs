@@ -44,4 +44,6 @@ internal static class ExtensionTags
     public const int RecordedStart = 0xBA89;
     public const int DefaultFactor = 0xBA8C;
     public const int BalancerMove = 0xBA8D;
+    public const int RecordsEnd = 0xBA98;
+    public const int MemberSilence = 0xBA99;
 }

@@ -93,6 +93,55 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
+    [Slow]
+    public async Task Only_markers_and_aborted_records_behind_a_commit_have_not_waited()
+    {
+        // The coordinator leads one of the two partitions.
+        await using var cluster = await KafkaCluster.StartAsync(2);
+        await cluster.CreateTopicAsync("orders", 2);
+        Assert.Equal(2, cluster.Broker.Image.Topics.Find("orders")!.Partitions.DistinctBy(static one => one.Leader).Count());
+        await using var producer = cluster.CreateProducer<string, string>(new() { TransactionalId = "totals" });
+        await producer.InitTransactionsAsync();
+        await WriteAsync(records: 1, commits: true);
+        await CommitAsync(cluster, "stuck", partitions: 2, offset: 0);
+        await CommitAsync(cluster, "idle", partitions: 2, offset: 1);
+        using var first = new Scraper(cluster.Nodes[0].Broker);
+        using var second = new Scraper(cluster.Nodes[1].Broker);
+
+        await IdleStaysAtZeroAsync(lag: 1);
+        await WriteAsync(records: 3, commits: false);
+        await IdleStaysAtZeroAsync(lag: 5);
+
+        await WriteAsync(records: 1, commits: true);
+        await cluster.UntilAsync(async _ => await SumAsync("barnabas_consumergroup_lag_seconds", "idle") >= 2, "the new records wait");
+        Assert.True(await SumAsync("barnabas_consumergroup_lag_seconds", "idle") < await SumAsync("barnabas_consumergroup_lag_seconds", "stuck"));
+
+        async Task WriteAsync(int records, bool commits)
+        {
+            producer.BeginTransaction();
+            for (int i = 0; i < 2 * records; i++)
+            {
+                await producer.SendAsync(new("orders", "key", "value") { Partition = i % 2 });
+            }
+
+            await (commits ? producer.CommitTransactionAsync() : producer.AbortTransactionAsync());
+        }
+
+        async Task IdleStaysAtZeroAsync(int lag)
+        {
+            await cluster.UntilAsync(async _ => await SumAsync("kafka_consumergroup_lag", "idle") == 2 * lag, "the markers are written");
+            double before = await SumAsync("barnabas_consumergroup_lag_seconds", "stuck");
+            await cluster.UntilAsync(
+                async _ => await SumAsync("barnabas_consumergroup_lag_seconds", "stuck") >= before + 4, "two seconds have passed");
+            Assert.Equal(0, await SumAsync("barnabas_consumergroup_lag_seconds", "idle"));
+        }
+
+        async Task<double> SumAsync(string metric, string group) => (await first.ScrapeAsync()).Concat(await second.ScrapeAsync())
+            .Where(series => series.Key.StartsWith($"{metric}{{consumergroup=\"{group}\"", StringComparison.Ordinal))
+            .Sum(static series => series.Value);
+    }
+
+    [Fact]
     public async Task Lag_by_topic_has_no_series_of_partitions()
     {
         await using var cluster = await KafkaCluster.StartAsync(("barnabas.metrics.lag.by.topic", "true"));

@@ -1,11 +1,13 @@
 using System.Runtime.InteropServices;
 using Barnabas.Broker.Metrics;
+using Barnabas.Broker.Partitions;
 using Barnabas.Protocol.History;
+using Barnabas.Storage.Records;
 
 namespace Barnabas.Broker.Groups;
 
 /// <summary>Compares the offsets of this broker's groups with the end offsets of their partitions. Thread-safe.</summary>
-internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvider time)
+internal sealed class GroupLag(EndOffsets endOffsets, RecordsEndLookup recordsEnds, int maxSeries, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly long _began = time.GetTimestamp();
@@ -22,10 +24,26 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
 
         var watched = logs.Topics.ToDictionary(static topic => topic.Key, static topic => new Watched[topic.Value.Length]);
         Array.ForEach(shards, shard => AddOffsets(shard, logs, watched));
+        List<Tracked> tracked;
+        lock (_gate)
+        {
+            tracked = ChooseHistories(logs, watched);
+        }
+
+        var found = await SearchAsync(tracked, logs).ConfigureAwait(false);
         lock (_gate)
         {
             long nowMs = (long)time.GetElapsedTime(_began).TotalMilliseconds;
-            ExtendHistories(logs, watched, nowMs);
+            foreach (Tracked one in tracked)
+            {
+                if (one.Search is { } search && found.TryGetValue(one.Id, out long recordsEnd))
+                {
+                    one.Records.OnFound(search, recordsEnd);
+                }
+
+                one.Records.Add(one.End, nowMs);
+            }
+
             _watched = watched;
             Array.ForEach(shards, shard => AddSeconds(shard, watched, nowMs));
         }
@@ -101,8 +119,8 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
             Watched[] partitions = watched[topic.Topic];
             foreach (ref ShardSample.Commit commit in shard.CommitsOf(topic))
             {
-                EndOffsetHistory? history = commit.Lag == ShardSample.Unknown ? null : partitions[commit.Partition].History;
-                commit.Seconds = history is null ? ShardSample.Unknown : (int)(history.AgeMs(commit.Offset, nowMs) / 1000);
+                WaitingRecords? records = commit.Lag == ShardSample.Unknown ? null : partitions[commit.Partition].Records;
+                commit.Seconds = records is null ? ShardSample.Unknown : (int)(records.AgeMs(commit.Offset, nowMs) / 1000);
             }
         }
     }
@@ -122,24 +140,37 @@ internal sealed class GroupLag(EndOffsets endOffsets, int maxSeries, TimeProvide
     }
 
     /// <summary>Only the partitions with the largest lags keep a history, which survives a leader that does not respond.</summary>
-    private void ExtendHistories(BoundsTable logs, Dictionary<string, Watched[]> watched, long nowMs)
+    private List<Tracked> ChooseHistories(BoundsTable logs, Dictionary<string, Watched[]> watched)
     {
-        foreach (var (topic, partition, _) in Ranking.Highest(WithCommits(watched), static one => one.Lag, maxSeries, out _))
+        List<Tracked> chosen = [];
+        foreach (var (topic, partition, lag) in Ranking.Highest(WithCommits(watched), static one => one.Lag, maxSeries, out _))
         {
             Watched[] earlier = _watched.GetValueOrDefault(topic, []);
-            EndOffsetHistory history = (partition < earlier.Length ? earlier[partition].History : null) ?? new();
-            watched[topic][partition].History = history;
-            if (logs.Of(topic)[partition].End is { } end)
+            WaitingRecords records = (partition < earlier.Length ? earlier[partition].Records : null) ?? new();
+            watched[topic][partition].Records = records;
+            if (logs.Of(topic)[partition] is { End: { } end } log)
             {
-                history.Add(end, nowMs);
+                RecordsEnd? search = lag > 0 ? records.SearchFor(end, log.Stable) : null;
+                chosen.Add(new Tracked(new TopicPartition(topic, partition), records, end, search));
             }
         }
+
+        return chosen;
     }
+
+    private async Task<Dictionary<TopicPartition, long>> SearchAsync(List<Tracked> tracked, BoundsTable logs)
+    {
+        var searches = from one in tracked where one.Search is not null select new RecordsEndLookup.Wanted(one.Id, one.Search!.Value);
+        var found = await recordsEnds.FindAsync(searches, logs.Image).ConfigureAwait(false);
+        return found.DistinctBy(static one => one.Id).ToDictionary(static one => one.Id, static one => one.End);
+    }
+
+    private readonly record struct Tracked(TopicPartition Id, WaitingRecords Records, long End, RecordsEnd? Search);
 
     private struct Watched
     {
         /// <summary>Null if no group has a commit in the partition.</summary>
         public long? WorstLag;
-        public EndOffsetHistory? History;
+        public WaitingRecords? Records;
     }
 }

@@ -8,6 +8,7 @@ using Barnabas.Broker.Publishing;
 using Barnabas.Broker.Requests;
 using Barnabas.Broker.ShareState;
 using Barnabas.Memory;
+using Barnabas.Storage.Disk;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Broker.Groups;
@@ -34,7 +35,9 @@ internal sealed class GroupsPart : BackgroundPart
             Coordinator, GroupSizes.Of, node.Memory, MemoryUse.Groups, Tasks, node.Logging.CreateLogger<GroupCoordinator>());
         EndOffsets = new(partitions, peers, metadata.Image);
         _empty = new(Coordinator, EndOffsets, partitions, Tasks);
-        _lag = new(EndOffsets, node.Configuration.Monitoring.MaxSeries, node.Time);
+        var disk = new DiskThreads(node.DiskThreads, "group lag", static () => 1);
+        var recordsEnds = new RecordsEndLookup(node.Id, partitions, peers, disk, node.Time);
+        _lag = new(EndOffsets, recordsEnds, node.Configuration.Monitoring.MaxSeries, node.Time);
         ShareLag = new ShareLag(shareState, EndOffsets, node.Time);
         node.History.GroupStatus = BlockersAsync;
         node.Checks.Add("the mirror topics", new MirrorCheck(Coordinator, metadata.Image, node.Time).RunAsync);

@@ -76,7 +76,8 @@ internal sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler
 
     /// <summary>A search by time reads indexes and batches, but both ends of the log are known in memory.</summary>
     protected override bool MayWaitForDisk(RequestContext context, ListOffsetsRequest request) => context.ApiVersion == 0 || request.Topics.Exists(
-        static topic => topic.Partitions.Exists(static asked => asked.Timestamp is not (ListOffsetsTimestamp.Latest or ListOffsetsTimestamp.Earliest)));
+        static topic => topic.Partitions.Exists(static asked => asked.Timestamp is not (ListOffsetsTimestamp.Latest or ListOffsetsTimestamp.Earliest)
+            || RecordsEnd.AskedIn(asked.UnknownTaggedFields) is not null));
 
     private ListOffsetsResponse.ListOffsetsPartitionResponse Answer(
         short version,
@@ -118,6 +119,7 @@ internal sealed class ListOffsetsHandler(PartitionTable partitions) : ApiHandler
         }
 
         var answer = new ListOffsetsResponse.ListOffsetsPartitionResponse { PartitionIndex = asked.PartitionIndex };
+        answer.UnknownTaggedFields = RecordsEnd.ResultOf(RecordsEnd.AskedIn(asked.UnknownTaggedFields)?.FindIn(partition));
         if (PartitionOffsets.NeedsStore(partition, asked.Timestamp))
         {
             (searches ??= []).Add(new RemoteSearch(partition, asked.Timestamp, answer));
