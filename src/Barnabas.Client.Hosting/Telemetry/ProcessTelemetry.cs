@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Telemetry;
 
@@ -78,7 +79,7 @@ internal sealed class ProcessTelemetry : IDisposable
 
         tags.Add("messaging.operation.type", Process);
         tags.Add("messaging.batch.message_count", records.Count);
-        tags.Add("messaging.client.id", _options.ClientId);
+        tags.Add("messaging.client.id", DefaultClientId.OfConsumer(_options));
         _server.AddTo(ref tags);
         if (records.Count == 1)
         {

@@ -20,6 +20,7 @@ public abstract record ClientOptions
     public string BootstrapServers { get; init; } = "";
 
     /// <summary><c>client.id</c>: appears in the broker's logs, and selects the client's quotas.</summary>
+    /// <remarks>If it is empty, a producer is named <c>producer</c>, and a consumer <c>consumer-</c> and the name of its machine.</remarks>
     public string ClientId { get; init; } = "";
 
     /// <summary><c>security.protocol</c>: whether connections use TLS, SASL, both or neither. It must be that of the brokers' listener.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Barnabas.Client.Clusters;
+using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Client.Consuming.Groups;
 using Barnabas.Client.Consuming.Offsets;
@@ -50,7 +51,7 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
     {
         bool hasOwnPolicy = options.ResetPolicy is null;
         ResetPolicy resets = options.ResetPolicy ?? new(options.ChosenReset);
-        options = options with { ResetPolicy = resets };
+        options = options with { ResetPolicy = resets, ClientId = DefaultClientId.OfConsumer(options) };
         _options = options;
         _logger = options.Logging.CreateLogger<KafkaConsumer<TKey, TValue>>();
         ConsumerTable.Table.Start(options, _logger);

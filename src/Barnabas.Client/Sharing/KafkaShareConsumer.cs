@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Runtime.CompilerServices;
 using Barnabas.Client.Clusters;
+using Barnabas.Client.Configuration;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Positions;
 using Barnabas.Client.Errors;
@@ -47,6 +48,7 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         _options = options;
+        options = options with { ClientId = DefaultClientId.OfConsumer(options) };
         ILogger logger = options.Logging.CreateLogger<KafkaShareConsumer<TKey, TValue>>();
         ShareConsumerTable.Table.Start(options, logger);
         if (string.IsNullOrWhiteSpace(options.GroupId))

@@ -49,6 +49,7 @@ internal static class GroupApi
         bool hasStopped = group is { State: GroupState.Empty, IsSimple: false };
         var places = partitions.Select(partition => GroupPlace.Of(name, partition.Id, partition.Leader, positions[partition.Id], hasStopped));
         LagAges ages = await call.Session.Ages.Watch.LookAsync(name == MirrorProgress.Group ? [] : [.. places.OfType<GroupPlace>()], call.Aborted);
+        var silent = new SilentMembers(group.Members);
         return new Fields
         {
             ["time"] = nowMs,
@@ -66,6 +67,7 @@ internal static class GroupApi
                 from partition in partitions
                 let position = positions[partition.Id]
                 let oldest = ages.Find(name, partition.Id)
+                let silentOwner = silent.OwnerOf(partition.Id)
                 select new Fields
                 {
                     ["topic"] = partition.Topic,
@@ -77,7 +79,8 @@ internal static class GroupApi
                     ["lag"] = position.Lag,
                     ["ageMs"] = oldest?.AgeMs,
                     ["mayBeOlder"] = oldest is { IsLowerBound: true },
-                    ["stuckAt"] = oldest is { IsStuck: true } ? oldest.Offset : (long?)null,
+                    ["stuckAt"] = oldest is { IsStuck: true } && silentOwner is null ? oldest.Offset : (long?)null,
+                    ["silence"] = silentOwner is null ? null : SilentMembers.Explain(silentOwner),
                     ["deletedUnread"] = position.DeletedUnread,
                     ["owner"] = position.Owner,
                     ["reason"] = position.Explanation,

@@ -27,6 +27,7 @@ internal sealed class GroupShard : ICoordinatorShard
         Shares = new(Groups, shareHost, events);
         Administration = new(Groups, Offsets, Classic, events.Logger) { Shares = Shares.Offsets };
         Streams = new(Groups, configuration, events, Classic);
+        Silence = new(Groups, configuration);
     }
 
     public GroupTable Groups { get; } = new();
@@ -44,6 +45,8 @@ internal sealed class GroupShard : ICoordinatorShard
     internal ShareMembership Shares { get; }
 
     internal StreamsMembership Streams { get; }
+
+    internal MemberSilence Silence { get; }
 
     public ErrorCode ErrorIfTooLarge(Decision decision) =>
         decision.Records is [.., { Key: OffsetCommitKey }] ? ErrorCode.InvalidCommitOffsetSize : ErrorCode.GroupMaxSizeReached;

@@ -28,6 +28,9 @@ internal sealed class Decision(long nowMs, ITopicCatalog topics)
     /// <summary>Milliseconds of a monotonic clock, for timeouts. Meaningless to another shard, so it is never recorded.</summary>
     internal long ElapsedMs { get; init; } = nowMs;
 
+    /// <summary>The timers that earlier decisions have set, with deadlines in <see cref="ElapsedMs"/>.</summary>
+    internal ShardTimers? EarlierTimers { private get; init; }
+
     /// <summary>How long the shard's latest records took from their decision until their commit; 0 before the first.</summary>
     internal long LatestCommitMs { get; init; }
 
@@ -73,6 +76,10 @@ internal sealed class Decision(long nowMs, ITopicCatalog topics)
     public void SetTimer(TimerKey timer, long delayMs) => (_timers ??= new(1)).Add(new(timer, NowMs + delayMs));
 
     public void CancelTimer(TimerKey timer) => (_timers ??= new(1)).Add(new(timer, null));
+
+    /// <summary>How long ago an earlier decision set a timer with this delay; 0 if the timer is not set.</summary>
+    internal int AgeOf(TimerKey timer, int delayMs) =>
+        EarlierTimers?.DeadlineOf(timer) is { } deadline ? (int)Math.Clamp(ElapsedMs - (deadline - delayMs), 0, int.MaxValue) : 0;
 
     /// <summary>Continues with a new decision once the records are committed.</summary>
     public void OnCommitted(Action<Decision> next) => (_committed ??= new(1)).Add(next);

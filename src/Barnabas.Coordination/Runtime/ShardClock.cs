@@ -28,6 +28,9 @@ internal sealed class ShardClock : IDisposable
     /// <summary>Milliseconds since the epoch.</summary>
     public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    /// <summary>The timers that are set, with deadlines in <see cref="ElapsedMs"/>.</summary>
+    public ShardTimers Timers => _timers;
+
     public void Set(Decision decision)
     {
         long offset = ElapsedMs - decision.NowMs;

@@ -221,6 +221,7 @@ internal sealed class ShardLoop<TShard>
         var decision = new Decision(_clock.NowMs, _topics)
         {
             ElapsedMs = _clock.ElapsedMs,
+            EarlierTimers = _clock.Timers,
             LatestCommitMs = _replies.LatestCommitMs,
             MaxBatchBytes = _log.MaxBatchBytes,
         };

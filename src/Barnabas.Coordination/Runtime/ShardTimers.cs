@@ -22,6 +22,9 @@ internal sealed class ShardTimers
     /// <summary>The earliest time at which a timer can be due, or null if there is none.</summary>
     public long? EarliestMs => _heap.TryPeek(out _, out var first) ? first.DeadlineMs : null;
 
+    /// <summary>Null if the timer is not set.</summary>
+    public long? DeadlineOf(TimerKey key) => _timers.GetValueOrDefault(key)?.DeadlineMs;
+
     /// <summary>Sets or moves a timer.</summary>
     public void Set(TimerKey key, long deadlineMs)
     {

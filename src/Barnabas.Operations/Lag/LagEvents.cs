@@ -56,11 +56,7 @@ internal static class LagEvents
         IAdminClient admin, string name, AgeLookup findAges, long nowMs, CancellationToken cancellation)
     {
         var probe = new DescribeTopicsOptions { Timeout = Timeout };
-        var options = new DescribeGroupsOptions { Timeout = Timeout };
-        var consumers = (await admin.DescribeConsumerGroupsAsync([name], options, cancellation).ConfigureAwait(false))[name];
-        var group = consumers.Error?.Code == ErrorCode.GroupIdNotFound || consumers.Value.State == GroupState.Dead
-            ? (await admin.DescribeStreamsGroupsAsync([name], options, cancellation).ConfigureAwait(false))[name].Value.AsConsumers()
-            : consumers.Value;
+        ConsumerGroupDescription group = await DescribeAsync(admin, name, cancellation).ConfigureAwait(false);
         var listing = new ListGroupOffsetsOptions { Timeout = Timeout };
         var commits = (await admin.ListConsumerGroupOffsetsAsync(name, null, listing, cancellation).ConfigureAwait(false))
             .EnsureSuccess().ToDictionary(static pair => pair.Key, static pair => pair.Value?.Offset);
@@ -84,16 +80,30 @@ internal static class LagEvents
         bool hasStopped = group is { State: GroupState.Empty, IsSimple: false };
         var places = positions.Select(one => GroupPlace.Of(name, one.Key, leaders.GetValueOrDefault(one.Key, -1), one.Value, hasStopped));
         LagAges ages = await findAges([.. places.OfType<GroupPlace>()]).ConfigureAwait(false);
+
+        // A member that died just before the first look has missed a heartbeat by now.
+        bool looksAgain = !group.Members.IsEmpty && ages.OldestOf(name) is { IsStuck: true };
+        ConsumerGroupDescription later = looksAgain ? await DescribeAsync(admin, name, cancellation).ConfigureAwait(false) : group;
+        var silent = SilentMembers.Of(group.Members, later.Members);
         int coordinator = group.Coordinator.Id;
         GroupState state = group.State;
         List<HistoryEvent> events =
         [
             .. from position in positions
                where position.Value is not { Lag: 0, Reasons: LagReasons.None }
-               let text = Sentence(position.Key, position.Value, ages.Find(name, position.Key), state)
+               let text = Sentence(position.Key, position.Value, ages.Find(name, position.Key), state, silent.OwnerOf(position.Key))
                select EventOf(nowMs, coordinator, position.Key, text),
         ];
         return (events, ages.Gap);
+    }
+
+    private static async Task<ConsumerGroupDescription> DescribeAsync(IAdminClient admin, string name, CancellationToken cancellation)
+    {
+        var options = new DescribeGroupsOptions { Timeout = Timeout };
+        var consumers = (await admin.DescribeConsumerGroupsAsync([name], options, cancellation).ConfigureAwait(false))[name];
+        return consumers.Error?.Code == ErrorCode.GroupIdNotFound || consumers.Value.State == GroupState.Dead
+            ? (await admin.DescribeStreamsGroupsAsync([name], options, cancellation).ConfigureAwait(false))[name].Value.AsConsumers()
+            : consumers.Value;
     }
 
     private static async Task<List<HistoryEvent>> OfTopicAsync(IAdminClient admin, HistoryQuery query, long nowMs, CancellationToken cancellation)
@@ -109,13 +119,19 @@ internal static class LagEvents
         return [.. held.Select(log => EventOf(nowMs, leaders[log.Key], log.Key, log.Value.Hold!))];
     }
 
-    private static string Sentence(TopicPartition partition, GroupPosition position, UnreadRecord? oldest, GroupState state)
+    private static string Sentence(
+        TopicPartition partition, GroupPosition position, UnreadRecord? oldest, GroupState state, ConsumerGroupMember? silent)
     {
         string lag = position.Lag is { } known ? $"{known}" : "unknown";
         string owner = position.Owner is { } client ? $"client {HistoryText.Printable(client)}" : "no member";
         string facts = $"the lag is {lag}, and {owner} has the partition";
         facts += position.Explanation is { } reasons ? $"; {reasons}" : "";
         facts += oldest is null ? "" : $"; the oldest unread record is {oldest.Age} old";
+        if (silent is not null)
+        {
+            return $"{facts}. {SilentMembers.Explain(silent)}";
+        }
+
         string standstill = state == GroupState.Empty ? "stopped" : "stuck";
         return oldest is { IsStuck: true }
             ? $"{standstill} at offset {oldest.Offset}: {facts}. To see that record, run: {LagAges.CommandFor(partition, oldest)}"

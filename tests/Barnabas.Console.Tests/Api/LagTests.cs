@@ -104,6 +104,28 @@ public sealed class LagTests(Shop shop)
     }
 
     [Fact]
+    [Slow]
+    public async Task A_groups_page_names_a_member_that_has_missed_its_heartbeat()
+    {
+        // To the coordinator, a new member with this interval looks like one that has died.
+        await Site.FillAsync("abandoned", 1, 5, Shop.Order);
+        await using var consumer = Site.Cluster.CreateConsumer<string, string>(new ConsumerOptions
+        {
+            GroupId = "abandoned",
+            ClientId = "pod-7",
+            GroupProtocol = GroupProtocol.Classic,
+            HeartbeatIntervalMs = 40_000,
+            EnableAutoCommit = false,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+        });
+        consumer.Subscribe(["abandoned"]);
+        await consumer.ReadAllAsync().FirstAsync();
+
+        await Site.UntilAsync("GET group?group=abandoned", static group => group["offsets"]![0] is { } row
+            && $"{row["silence"]}".StartsWith("pod-7 at 127.0.0.1 has sent no heartbeat", StringComparison.Ordinal) && row["stuckAt"] is null);
+    }
+
+    [Fact]
     public async Task An_offset_is_stuck_once_it_has_stood_before_an_old_record()
     {
         var partition = new TopicPartition("shop.refunds", 0);

@@ -16,6 +16,8 @@ import { Reset } from "./reset";
 interface Offset extends Aged {
     /** The record before which the offset stands still. */
     stuckAt: number | null;
+    /** Names the partition's member if its heartbeat is overdue. */
+    silence: string | null;
     topic: string;
     partition: number;
     committed: number | null;
@@ -173,6 +175,11 @@ const Offsets = ({ offsets, isStopped }: { offsets: Offset[]; isStopped: boolean
                 cell: (row) => (
                     <>
                         {ageOf(row)}{" "}
+                        {row.silence !== null && (
+                            <span class="badge warn" title={row.silence}>
+                                Member silent
+                            </span>
+                        )}
                         {row.stuckAt !== null && (
                             <a
                                 class={isStopped ? "badge" : "badge warn"}

@@ -63,8 +63,7 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
     useLayoutEffect(() => setProduced(undefined), [topic, from, at, filter]);
 
     function apply({ from, filter, partition, offset, when, end }: Values) {
-        // The field has whole seconds, and the last one counts.
-        const until = end && from !== "live" ? String(timeIn(end) + 999) : "";
+        const until = end && from !== "live" ? String(timeIn(end)) : "";
         setParameters({ from, filter, partition, until, record: "", at: from === "time" && when ? String(timeIn(when)) : from === "offset" ? offset : "" });
     }
 

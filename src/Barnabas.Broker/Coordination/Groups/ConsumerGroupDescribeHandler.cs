@@ -1,6 +1,7 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 using DescribedGroup = Barnabas.Protocol.Messages.ConsumerGroupDescribeResponse.DescribedGroup;
 
 namespace Barnabas.Broker.Groups;
@@ -24,9 +25,17 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups) : Gr
             context.Memory,
             request.GroupIds,
             id => context.May(Right.DescribeGroup, id),
-            static (shard, decision, ids, reply) => decision.Reply(
-                reply,
-                new() { Groups = [.. ids.Select(id => id.Length == 0 ? Refused(id, ErrorCode.InvalidGroupId) : shard.Consumers.Describe(id, decision.Topics))] }),
+            (shard, decision, ids, reply) =>
+            {
+                List<DescribedGroup> found =
+                    [.. ids.Select(id => id.Length == 0 ? Refused(id, ErrorCode.InvalidGroupId) : shard.Consumers.Describe(id, decision.Topics))];
+                if (MemberSilenceField.IsAskedIn(request.UnknownTaggedFields))
+                {
+                    found.ForEach(group => shard.Silence.AddTo(group, decision));
+                }
+
+                decision.Reply(reply, new() { Groups = found });
+            },
             static response => response.Groups,
             Refused).ConfigureAwait(false);
         if (request.IncludeAuthorizedOperations)

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Broker.Groups;
 
@@ -17,12 +18,13 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator groups) : GroupApiH
     {
         context.Connection.HasDescribedGroups = true;
         var origin = OriginOf(context);
+        bool wantsSilence = MemberSilenceField.IsAskedIn(request.UnknownTaggedFields);
         var described = await GroupsByPartition.AskAsync<DescribeGroupsResponse, DescribeGroupsResponse.DescribedGroup>(
             groups,
             context.Memory,
             request.Groups,
             id => context.May(Right.DescribeGroup, id),
-            (shard, decision, ids, reply) => shard.Administration.Describe(decision, origin, ids, reply),
+            (shard, decision, ids, reply) => shard.Administration.Describe(decision, origin, ids, reply, wantsSilence ? shard.Silence : null),
             static response => response.Groups,
             static (id, error) => new() { GroupId = id, ErrorCode = error }).ConfigureAwait(false);
         if (request.IncludeAuthorizedOperations)

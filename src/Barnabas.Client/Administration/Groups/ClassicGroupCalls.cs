@@ -15,6 +15,7 @@ internal sealed class ClassicGroupCalls(CallRunner runner)
     public const string ConsumerProtocol = "consumer";
 
     private const short FirstWithOperations = 3;
+    private const short FirstWithTaggedFields = 5;
     private const int VersionBytes = 2;
 
     public Task<Outcomes<string, ClassicGroupDescription>> DescribeAsync(IEnumerable<string> groups, DescribeGroupsOptions options, CancellationToken cancellation) => runner.RunAsync(
@@ -49,13 +50,21 @@ internal sealed class ClassicGroupCalls(CallRunner runner)
     {
         Groups = [.. groups],
         IncludeAuthorizedOperations = options.IncludeAuthorizedOperations && version >= FirstWithOperations,
+        UnknownTaggedFields = version >= FirstWithTaggedFields ? MemberSilenceField.Question() : null,
     };
 
     /// <summary>The members with their partitions if they are consumers. Others use assignment formats of their own.</summary>
     public static ImmutableArray<ConsumerGroupMember> MembersOf(DescribeGroupsResponse.DescribedGroup group)
     {
         bool areConsumers = group.ProtocolType == ConsumerProtocol;
-        return [.. group.Members.Select(member => new ConsumerGroupMember(member.MemberId, member.GroupInstanceId, member.ClientId, member.ClientHost, areConsumers ? AssignmentIn(member.MemberAssignment) : []))];
+        return
+        [
+            .. group.Members.Select(member => new ConsumerGroupMember(
+                member.MemberId, member.GroupInstanceId, member.ClientId, member.ClientHost, areConsumers ? AssignmentIn(member.MemberAssignment) : [])
+            {
+                Silence = MemberSilenceField.In(member.UnknownTaggedFields),
+            }),
+        ];
     }
 
     private static ClassicGroupDescription DescriptionOf(DescribeGroupsResponse.DescribedGroup group, BrokerNode coordinator) => new(

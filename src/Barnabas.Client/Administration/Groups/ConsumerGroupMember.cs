@@ -26,4 +26,7 @@ public sealed record ConsumerGroupMember(string MemberId, string? InstanceId, st
     /// In a group of the consumer protocol, whether the member itself speaks that protocol. Null if the broker does not provide it.
     /// </summary>
     public bool? IsUpgraded { get; init; }
+
+    /// <summary>For how long the member has been silent if its heartbeat is overdue, or else zero. Null if the broker does not tell.</summary>
+    internal TimeSpan? Silence { get; init; }
 }

@@ -4,6 +4,7 @@ using Barnabas.Client.Clusters;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 
 namespace Barnabas.Client.Administration.Groups;
 
@@ -34,7 +35,12 @@ internal sealed class GroupDescriptionCalls(CallRunner runner)
     /// <summary>Describes groups of the consumer protocol and returns those that are of another kind.</summary>
     private async Task<List<string>> DescribeAsync(Ask<string, ConsumerGroupDescription> ask, DescribeGroupsOptions options)
     {
-        var response = await ask.SendAsync(new ConsumerGroupDescribeRequest { GroupIds = [.. ask.Keys], IncludeAuthorizedOperations = options.IncludeAuthorizedOperations }).ConfigureAwait(false);
+        var response = await ask.SendAsync(new ConsumerGroupDescribeRequest
+        {
+            GroupIds = [.. ask.Keys],
+            IncludeAuthorizedOperations = options.IncludeAuthorizedOperations,
+            UnknownTaggedFields = MemberSilenceField.Question(),
+        }).ConfigureAwait(false);
         List<string> others = [];
         foreach (var group in response.Groups)
         {
@@ -103,6 +109,7 @@ internal sealed class GroupDescriptionCalls(CallRunner runner)
         SubscribedTopics = [.. member.SubscribedTopicNames],
         SubscribedPattern = member.SubscribedTopicRegex,
         IsUpgraded = member.MemberType < 0 ? null : member.MemberType == 1,
+        Silence = MemberSilenceField.In(member.UnknownTaggedFields),
     };
 
     private static ImmutableArray<TopicPartition> PartitionsOf(ConsumerGroupDescribeResponse.Assignment assignment) =>

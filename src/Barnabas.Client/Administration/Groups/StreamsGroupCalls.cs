@@ -3,6 +3,7 @@ using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Clusters;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 using static Barnabas.Protocol.Messages.StreamsGroupDescribeResponse;
 
 namespace Barnabas.Client.Administration.Groups;
@@ -52,6 +53,7 @@ internal sealed class StreamsGroupCalls(CallRunner runner)
         TaskOffsets = OffsetsOf(member.TaskOffsets),
         TaskEndOffsets = OffsetsOf(member.TaskEndOffsets),
         IsClassic = member.IsClassic,
+        Silence = MemberSilenceField.In(member.UnknownTaggedFields),
     };
 
     private static StreamsAssignment AssignmentOf(Assignment tasks) => new(TasksOf(tasks.ActiveTasks), TasksOf(tasks.StandbyTasks), TasksOf(tasks.WarmupTasks));
@@ -67,7 +69,12 @@ internal sealed class StreamsGroupCalls(CallRunner runner)
 
     private async Task AskAsync(Ask<string, StreamsGroupDescription> ask, DescribeGroupsOptions options)
     {
-        var request = new StreamsGroupDescribeRequest { GroupIds = [.. ask.Keys], IncludeAuthorizedOperations = options.IncludeAuthorizedOperations };
+        var request = new StreamsGroupDescribeRequest
+        {
+            GroupIds = [.. ask.Keys],
+            IncludeAuthorizedOperations = options.IncludeAuthorizedOperations,
+            UnknownTaggedFields = MemberSilenceField.Question(),
+        };
         foreach (var group in (await ask.SendAsync(request).ConfigureAwait(false)).Groups)
         {
             if (group.ErrorCode == ErrorCode.None)

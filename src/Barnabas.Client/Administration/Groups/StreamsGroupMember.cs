@@ -36,4 +36,7 @@ public sealed record StreamsGroupMember(
 
     /// <summary>Whether the member itself speaks the classic protocol.</summary>
     public bool IsClassic { get; init; }
+
+    /// <inheritdoc cref="ConsumerGroupMember.Silence"/>
+    internal TimeSpan? Silence { get; init; }
 }

@@ -12,7 +12,10 @@ internal static class StreamsGroupViews
         group.Assignor ?? "",
         [
             .. group.Members.Select(member => new ConsumerGroupMember(
-                member.MemberId, member.InstanceId, member.ClientId, member.Host, group.PartitionsOf(member.Assignment.ActiveTasks))),
+                member.MemberId, member.InstanceId, member.ClientId, member.Host, group.PartitionsOf(member.Assignment.ActiveTasks))
+            {
+                Silence = member.Silence,
+            }),
         ],
         group.AuthorizedOperations);
 }

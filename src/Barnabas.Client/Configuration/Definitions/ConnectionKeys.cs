@@ -10,7 +10,8 @@ internal static class ConnectionKeys
         List("bootstrap.servers", null, "Some brokers as host:port, separated by commas; the others are found through them.").For(ClientKind.Admin, "").ActedOn(),
         List("bootstrap.controllers", "", "Some controllers as host:port, separated by commas, to talk to instead of brokers.").Of(ClientKind.Admin).ActedOn(),
         Long("bootstrap.resolve.timeout.ms", 0, "How long to keep trying to resolve the names of the bootstrap addresses.").From(0),
-        Text("client.id", "", "The client's name in the broker's logs and quotas.").ActedOn(),
+        Text("client.id", "", "The client's name in the broker's logs and quotas. By default, a producer is named producer, and a consumer consumer-HOST.")
+            .ActedOn(),
         Text("client.rack", "", "The client's rack, so that a consumer can read from a nearby replica.").Of(ClientKind.Consumer).ActedOn(),
         Text("client.dns.lookup", "use_all_dns_ips", "Whether to try all addresses of a host name.").Allowing(AllowedValues.OneOf("use_all_dns_ips", "resolve_canonical_bootstrap_servers_only")),
         Int("request.timeout.ms", 30_000, "How long to wait for the response to a request.").From(0).ActedOn(),

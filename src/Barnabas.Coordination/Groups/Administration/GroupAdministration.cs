@@ -47,8 +47,13 @@ internal sealed class GroupAdministration(GroupTable groups, GroupOffsets offset
     /// <c>DescribeGroups</c>: a group that does not exist or does not use the classic protocol is reported as dead, and from version 6 on as an
     /// error.
     /// </summary>
-    public void Describe(Decision decision, ClientOrigin origin, IReadOnlyList<string> groupIds, PendingReply<DescribeGroupsResponse> reply) =>
-        decision.Reply(reply, new DescribeGroupsResponse { Groups = [.. groupIds.Select(id => classic.Describe(id, origin.ApiVersion))] });
+    public void Describe(
+        Decision decision, ClientOrigin origin, IReadOnlyList<string> groupIds, PendingReply<DescribeGroupsResponse> reply, MemberSilence? silence = null)
+    {
+        var response = new DescribeGroupsResponse { Groups = [.. groupIds.Select(id => classic.Describe(id, origin.ApiVersion))] };
+        response.Groups.ForEach(group => silence?.AddTo(group, decision));
+        decision.Reply(reply, response);
+    }
 
     /// <summary>
     /// <c>DeleteGroups</c>: deletes each group together with its offsets or share state, in a single batch if they fit in one. A group that is named twice is

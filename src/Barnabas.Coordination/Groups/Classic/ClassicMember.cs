@@ -44,6 +44,12 @@ internal sealed class ClassicMember
     /// </summary>
     internal bool IsNew { get; set; }
 
+    /// <summary>The <c>Decision.ElapsedMs</c> of the member's last heartbeat; null before the first.</summary>
+    internal long? LastHeartbeatMs { get; set; }
+
+    /// <summary>The time between the member's last two heartbeats. The classic protocol does not tell the interval.</summary>
+    internal int HeartbeatGapMs { get; set; }
+
     /// <summary>Whether an expired session is ignored, because the member is waiting for a response from the coordinator.</summary>
     internal bool IsExcused => !IsNew && (AwaitsJoin || AwaitsSync);
 

@@ -237,7 +237,7 @@ internal sealed class ClassicMembership
             return ErrorCode.IllegalGeneration;
         }
 
-        ClassicSessions.Renew(group, group.FindMember(request.MemberId)!, decision);
+        ClassicSessions.OnHeartbeat(group, group.FindMember(request.MemberId)!, decision);
         return group.State == ClassicGroupState.PreparingRebalance ? ErrorCode.RebalanceInProgress : ErrorCode.None;
     }
 

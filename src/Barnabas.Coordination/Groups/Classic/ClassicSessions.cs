@@ -19,6 +19,13 @@ internal static class ClassicSessions
     public static void Renew(ClassicGroup group, ClassicMember member, Decision decision) =>
         decision.SetTimer(TimerOf(group, member.Id), member.SessionTimeoutMs);
 
+    public static void OnHeartbeat(ClassicGroup group, ClassicMember member, Decision decision)
+    {
+        member.HeartbeatGapMs = int.CreateSaturating((decision.ElapsedMs - member.LastHeartbeatMs) ?? 0);
+        member.LastHeartbeatMs = decision.ElapsedMs;
+        Renew(group, member, decision);
+    }
+
     public static void BeginFirst(ClassicGroup group, ClassicMember member, Decision decision)
     {
         decision.CancelTimer(PendingTimerOf(group, member.Id));

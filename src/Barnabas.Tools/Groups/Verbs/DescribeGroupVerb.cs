@@ -39,10 +39,13 @@ internal sealed class DescribeGroupVerb : Tool
             return 0;
         }
 
-        // Scripts match on the JSON, which has one word for every standstill.
-        string standstill = group.Listing.State == GroupState.Empty && run.Results.Form != OutputForm.Json ? "stopped" : "stuck";
         LagAges ages = await new LagWatch(admin, run.Context.Time).WatchAsync([.. group.Places], run.Context.Error.WriteLine, run.Cancellation)
             .ConfigureAwait(false);
+
+        // A member that died just before the first look has missed a heartbeat by now.
+        bool looksAgain = group.Owners.Any() && ages.OldestOf(group.Name) is { IsStuck: true };
+        GroupProgress later = looksAgain ? await GroupProgress.OfAsync(run, admin, group.Name).ConfigureAwait(false) : group;
+        var silent = SilentMembers.Of(group.Owners, later.Owners);
         var partitions = new Listing("Partitions", "Topic", "Partition", "Offset", "End", "Lag", "Client", "Host", "Note", GroupProgress.AgeColumn(run))
         {
             Minor = ["Host", "End", "Client", "Note"],
@@ -52,14 +55,20 @@ internal sealed class DescribeGroupVerb : Tool
         {
             UnreadRecord? oldest = ages.Find(group.Name, row.Partition);
             string? client = row.Owner is { } owner ? LogBoundsLookup.NameOf(owner) : null;
-            string? note = oldest is { IsStuck: true } ? $"{standstill}{(row.Note is null ? "" : ", ")}{row.Note}" : row.Note;
+            string? note = NoteOf(run, group, row, oldest is { IsStuck: true }, silent.OwnerOf(row.Partition) is not null);
             partitions.Add(
                 row.Partition.Topic, row.Partition.Partition, row.Offset, row.End, row.Lag, client, row.Owner?.Host, note, GroupProgress.AgeCell(run, oldest));
         }
 
         var listing = new Listing("Group", "Group", "Type", "State", "Partitions");
         run.Results.Show(listing.Add(group.Name, group.Type, group.State, partitions), run.Has(Wide));
-        ReportStuck(run, group, ages);
+        run.Out.Flush();
+        foreach (ConsumerGroupMember member in silent.All)
+        {
+            run.Report(group.Name, $"has a silent member: {SilentMembers.Explain(member)}");
+        }
+
+        ReportStuck(run, group, ages, silent);
         if (ages.Gap is { } gap)
         {
             run.Context.Error.WriteLine(gap);
@@ -82,16 +91,32 @@ internal sealed class DescribeGroupVerb : Tool
         run.Results.Show(listing.Add(group.Name, group.Type, $"{described.State}", described.ProtocolType, workers), run.Has(Wide));
     }
 
-    private static void ReportStuck(Invocation run, GroupProgress group, LagAges ages)
+    private static string? NoteOf(Invocation run, GroupProgress group, GroupProgress.Row row, bool isStuck, bool isSilent)
     {
-        GroupPlace[] stuck = [.. group.Places.Where(place => ages.Find(group.Name, place.Partition) is { IsStuck: true })];
+        string? standstill = isStuck switch
+        {
+            // Scripts match on the JSON, which has one word for every standstill.
+            true when run.Results.Form == OutputForm.Json => "stuck",
+            true when !isSilent => group.Listing.State == GroupState.Empty ? "stopped" : "stuck",
+            _ => null,
+        };
+        string[] notes = [.. new[] { standstill, isSilent ? "member silent" : null, row.Note }.OfType<string>()];
+        return notes is [] ? null : string.Join(", ", notes);
+    }
+
+    private static void ReportStuck(Invocation run, GroupProgress group, LagAges ages, SilentMembers silent)
+    {
+        GroupPlace[] stuck =
+            [.. group.Places.Where(place => ages.Find(group.Name, place.Partition) is { IsStuck: true } && silent.OwnerOf(place.Partition) is null)];
         if (stuck.MinBy(place => ages.Find(group.Name, place.Partition)!.Timestamp) is { } worst)
         {
             string where = stuck.Length == 1 ? $"{worst.Partition}" : $"{stuck.Length} partitions";
             string command = LagAges.CommandFor(worst.Partition, ages.Find(group.Name, worst.Partition)!);
-            run.Out.Flush();
             string state = group.Listing.State == GroupState.Empty ? $"is stopped in {where}: it has no members" : $"is stuck in {where}";
-            run.Report(group.Name, $"{state}. '{command}' shows the oldest record that waits");
+            string doubt = group.Rows!.First(row => row.Partition == worst.Partition).Owner is { Silence: null } owner
+                ? $". Check that {SilentMembers.NameOf(owner)} still runs, which this cluster does not tell"
+                : "";
+            run.Report(group.Name, $"{state}{doubt}. '{command}' shows the oldest record that waits");
         }
     }
 }

@@ -36,6 +36,10 @@ internal sealed record GroupProgress(GroupListing Listing, GroupProgress.Row[]? 
     /// <summary>The partitions in which records wait.</summary>
     public IEnumerable<GroupPlace> Places => (Rows ?? []).Select(static row => row.Place).OfType<GroupPlace>();
 
+    /// <summary>The members that have partitions.</summary>
+    public IEnumerable<ConsumerGroupMember> Owners =>
+        (Rows ?? []).Select(static row => row.Owner).OfType<ConsumerGroupMember>().DistinctBy(static member => member.MemberId);
+
     /// <summary>Comes last, so that scripts find the other columns where they were.</summary>
     public static string AgeColumn(Invocation run) => run.Results.Form == OutputForm.Json ? "Age Ms" : "Age";
 

@@ -1,6 +1,7 @@
 using Barnabas.Broker.Requests;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
+using Barnabas.Protocol.Wire;
 using DescribedGroup = Barnabas.Protocol.Messages.StreamsGroupDescribeResponse.DescribedGroup;
 
 namespace Barnabas.Broker.Groups.Streams;
@@ -32,12 +33,17 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator groups, Func<
             context.Memory,
             ids,
             id => context.May(Right.DescribeGroup, id),
-            static (shard, decision, some, reply) => decision.Reply(
-                reply,
-                new()
+            (shard, decision, some, reply) =>
+            {
+                List<DescribedGroup> found =
+                    [.. some.Select(id => id.Length == 0 ? Refused(id, ErrorCode.InvalidGroupId) : shard.Streams.Describe(id, decision.Topics))];
+                if (MemberSilenceField.IsAskedIn(request.UnknownTaggedFields))
                 {
-                    Groups = [.. some.Select(id => id.Length == 0 ? Refused(id, ErrorCode.InvalidGroupId) : shard.Streams.Describe(id, decision.Topics))],
-                }),
+                    found.ForEach(group => shard.Silence.AddTo(group, decision));
+                }
+
+                decision.Reply(reply, new() { Groups = found });
+            },
             static response => response.Groups,
             Refused).ConfigureAwait(false);
         foreach (var group in described.Where(static group => group.ErrorCode == ErrorCode.None))
