@@ -101,6 +101,27 @@ public sealed class WaitingWorkTests(Cluster cluster)
     }
 
     [Fact]
+    [Slow]
+    public async Task A_slow_batch_does_not_blame_the_leader_of_a_partition_that_is_not_fetched_meanwhile()
+    {
+        string topic = await cluster.NewTopicAsync(partitions: 2);
+        await _kafka.FillAsync(topic, 100);
+        TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var service = new Instance(_kafka, _group) { Consumer = static options => options with { MaxPollRecords = 10 } };
+        await service.StartBatchesAsync(Instance.Reading(topic) with { SlowHandlerThreshold = TimeSpan.FromSeconds(5) }, (_, _) =>
+        {
+            // A second response fills the partition's buffer, and the consumer stops fetching from its leader.
+            return released.Task.IsCompleted ? Task.CompletedTask : Task.WhenAll(_kafka.FillAsync(topic, 100), released.Task);
+        });
+
+        await service.HealthIsAsync(HealthStatus.Degraded, "for the handler of");
+        string? description = (await service.HealthAsync()).Description;
+        released.SetResult();
+
+        Assert.DoesNotContain("cannot fetch", string.Join(' ', [description, .. service.Log]));
+    }
+
+    [Fact]
     public async Task A_retry_is_healthy_until_it_has_waited_as_long_as_any_other_stall()
     {
         string topic = await cluster.NewTopicAsync();

@@ -71,6 +71,11 @@ internal sealed class FetchPlanner(Assignment assignment, ConsumerOptions option
                     }
                 }
             }
+            else if (waits && !members.IsInFlight)
+            {
+                broker.Wanted.ForEach(state => state.Session = members);
+                members.AwaitsRoom = true;
+            }
             else if (members.IsInFlight && Overtake(broker, view, counts) is { } second)
             {
                 planned.Add(second);
