@@ -25,6 +25,9 @@ internal sealed class ConsumerService(IServiceProvider services, string name, Fu
 
     public string Name => name;
 
+    /// <summary>Null unless the service is exactly-once.</summary>
+    public ServiceProducer? Producer { get; set; }
+
     public bool IsRunning => ExecuteTask is { IsFaulted: false };
 
     public Trouble? Trouble => ExecuteTask switch

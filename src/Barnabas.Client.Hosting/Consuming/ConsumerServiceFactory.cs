@@ -7,7 +7,6 @@ using Barnabas.Client.Hosting.Consuming.Polling;
 using Barnabas.Client.Hosting.Consuming.Scheduling;
 using Barnabas.Client.Hosting.Registration;
 using Barnabas.Client.Producing;
-using Barnabas.Client.Producing.Transactions;
 using Barnabas.Client.Tables.Writing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,8 +19,14 @@ namespace Barnabas.Client.Hosting.Consuming;
 internal sealed class ConsumerServiceFactory(
     IServiceProvider services, ConsumerServiceOptions service, IConfiguration? section, Func<ConsumerOptions> consumerOptions)
 {
-    public IHostedService Create<TKey, TValue>(HandlerTable<TKey, TValue> handlers) =>
-        handlers.ForBatches is { } batches ? ForBatches(handlers, batches) : ForSingleRecords(handlers);
+    private readonly ServiceProducer? _producer = service.TransactionalProducer is { } resolve ? new(() => resolve(services)) : null;
+
+    public IHostedService Create<TKey, TValue>(HandlerTable<TKey, TValue> handlers)
+    {
+        ConsumerService created = handlers.ForBatches is { } batches ? ForBatches(handlers, batches) : ForSingleRecords(handlers);
+        created.Producer = _producer;
+        return created;
+    }
 
     private ConsumerService ForBatches<TKey, TValue>(HandlerTable<TKey, TValue> handlers, HandlerTable<TKey, TValue>.BatchRow batches)
     {
@@ -69,14 +74,14 @@ internal sealed class ConsumerServiceFactory(
             }
 
             var handler = new RecordByRecordHandler<TKey, TValue>(handlers, context);
-            return BatchLoop<TKey, TValue>(context, _ => handler, remedy: null, timesBatches: false);
+            return BatchLoop<TKey, TValue>(context, _ => handler, remedy: null, timesBatches: false, hidesBatches: true);
         });
     }
 
     private PollLoop<TKey, TValue> BatchLoop<TKey, TValue>(
-        ServiceContext context, Func<IServiceProvider, IBatchHandler<TKey, TValue>> handler, string? remedy, bool timesBatches)
+        ServiceContext context, Func<IServiceProvider, IBatchHandler<TKey, TValue>> handler, string? remedy, bool timesBatches, bool hidesBatches = false)
     {
-        ServiceTransactions? transactions = service.TransactionalProducer is { } producer ? new(producer(services), context) : null;
+        ServiceTransactions? transactions = _producer is null ? null : new(_producer, context);
         IConsumerRebalanceListener? listener = service.RebalanceListener?.Invoke(services);
         var bytes = new PolledBytes();
         var topics = new FailureTopics(service, context.Group);
@@ -87,6 +92,7 @@ internal sealed class ConsumerServiceFactory(
         var dispatcher = new BatchDispatcher<TKey, TValue>(consumer, bytes, commits, transactions, handler, remedy, timesBatches, context)
         {
             Tables = tables,
+            ExtendsBatches = hidesBatches && context.Consumer.MaxPollRecords == new ConsumerOptions().MaxPollRecords,
         };
         return new(consumer, dispatcher, commits, resets, topics, listener, context) { Tables = tables };
     }
@@ -107,8 +113,7 @@ internal sealed class ConsumerServiceFactory(
 
     private PollLoop<byte[]?, byte[]?> DeadLetteringLoop<TKey, TValue>(ServiceContext context, HandlerTable<TKey, TValue> handlers)
     {
-        ITransactionalProducer producer = service.TransactionalProducer!(services);
-        ICopyingProducer copier = producer as ICopyingProducer ?? throw new ClientConfigurationException(
+        ICopyingProducer copier = _producer!.Value as ICopyingProducer ?? throw new ClientConfigurationException(
             "DeadLetters needs a KafkaProducer as its TransactionalProducer, and not a wrapper, to write the original bytes.");
         var topics = new FailureTopics(service, context.Group);
         var deserializer = DeserializerOf<TKey, TValue>(context.Consumer);
@@ -116,7 +121,7 @@ internal sealed class ConsumerServiceFactory(
         var bytes = new PolledBytes();
         var resets = new ServiceResets(topics, context);
         var consumer = new KafkaConsumer<byte[]?, byte[]?>(ForBytes(context.Consumer, topics, resets) with { OnRead = bytes.Keep });
-        var transactions = new ServiceTransactions(producer, context);
+        var transactions = new ServiceTransactions(_producer, context);
         var commits = new ServiceCommits<byte[]?, byte[]?>(consumer, transactions, context);
         var writer = new FailureWriter(topics, context) { Reader = consumer.Cluster };
         var handler = new DeadLetteringHandler<TKey, TValue>(handlers, deserializer, topics, writer, copier, context);

@@ -67,8 +67,8 @@ public static class KafkaTableServiceExtensions
             services.AddKeyedSingleton(serviceKey, (provider, _) =>
                 new KafkaTable<TKey, TValue>(topic, configure(provider, ClientDefaults.Consumer(provider, section, serviceKey)), chosen));
             services.AddSingleton(provider => provider.GetRequiredKeyedService<KafkaTable<TKey, TValue>>(serviceKey).Shared);
-            return services.AddSingleton<IHostedService>(provider => TableService.Of(
-                provider.GetRequiredKeyedService<KafkaTable<TKey, TValue>>(serviceKey), chosen, provider.GetService<IHostApplicationLifetime>()));
+            return services.AddSingleton<IHostedService>(
+                provider => TableService.Of(provider.GetRequiredKeyedService<KafkaTable<TKey, TValue>>(serviceKey), chosen, provider));
         }
     }
 

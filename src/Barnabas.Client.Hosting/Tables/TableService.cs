@@ -1,5 +1,7 @@
 using Barnabas.Client.Errors;
+using Barnabas.Client.Hosting.Consuming;
 using Barnabas.Client.Tables;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Barnabas.Client.Hosting.Tables;
@@ -17,11 +19,26 @@ internal sealed class TableService(
 
     public KafkaTableStatus Status => status();
 
-    public static TableService Of<TKey, TValue>(KafkaTable<TKey, TValue> table, KafkaTableOptions options, IHostApplicationLifetime? lifetime)
+    public static TableService Of<TKey, TValue>(KafkaTable<TKey, TValue> table, KafkaTableOptions options, IServiceProvider services)
         where TKey : notnull
     {
-        Func<CancellationToken, Task> delayStart = options.DelaysHostStart ? table.WaitUntilReadyAsync : static _ => Task.CompletedTask;
-        return new TableService(table.Topic, () => table.Status, delayStart, table.Stopped, lifetime);
+        Func<CancellationToken, Task> delayStart = options.DelaysHostStart ? AwaitAsync : static _ => Task.CompletedTask;
+        return new TableService(table.Topic, () => table.Status, delayStart, table.Stopped, services.GetService<IHostApplicationLifetime>());
+
+        async Task AwaitAsync(CancellationToken cancellation)
+        {
+            Task ready = table.WaitUntilReadyAsync(cancellation);
+            if (await Task.WhenAny(ready, table.HeldUp).ConfigureAwait(false) != ready)
+            {
+                // The open transaction may be that of this instance's last run, which only its producer or a timeout ends.
+                foreach (ConsumerService service in services.GetServices<IHostedService>().OfType<ConsumerService>())
+                {
+                    service.Producer?.BeginStart();
+                }
+            }
+
+            await ready.ConfigureAwait(false);
+        }
     }
 
     /// <summary>Precedes the start of every service, also of those that were registered earlier, and of a web server.</summary>

@@ -111,6 +111,9 @@ public sealed class KafkaConsumer<TKey, TValue> : IKafkaConsumer<TKey, TValue>
 
     private MemberIdentity Member => _group.Identity;
 
+    /// <inheritdoc cref="RecordReader{TKey, TValue}.Limit"/>
+    internal int PollLimit { set => _reader.Limit = value; }
+
     /// <summary>The positions that are known, without waiting for the others, and without those in deleted topics. The caller owns the result.</summary>
     internal Dictionary<TopicPartition, OffsetAndMetadata> Positions() => _assignment.PositionsIn(Cluster.View);
 

@@ -16,6 +16,9 @@ internal sealed class RecordReader<TKey, TValue>(
 {
     private int _lastCount = 16;
 
+    /// <summary><c>max.poll.records</c>, unless a hosted service has raised it.</summary>
+    public int Limit { get; set; } = options.MaxPollRecords;
+
     // The source of the last record that Next returned. The partition's position is updated lazily, by Settle.
     private FetchedRecords? _open;
     private PartitionState? _openState;
@@ -86,13 +89,13 @@ internal sealed class RecordReader<TKey, TValue>(
         }
     }
 
-    /// <summary>Returns the available records, at most <c>max.poll.records</c>; null if there are none.</summary>
+    /// <summary>Returns the available records, at most <see cref="Limit"/>; null if there are none.</summary>
     /// <exception cref="RecordDeserializationException">The next record cannot be read. The previous call returned the records that precede it.</exception>
     public ConsumerRecords<TKey, TValue>? Read()
     {
         List<ConsumerRecord<TKey, TValue>>? read = null;
         List<(TopicPartition Partition, Guid TopicId, Position Position)>? positions = null;
-        while (read is null || read.Count < options.MaxPollRecords)
+        while (read is null || read.Count < Limit)
         {
             FetchedRecords? records;
             lock (assignment.Gate)
@@ -156,7 +159,7 @@ internal sealed class RecordReader<TKey, TValue>(
     /// <summary>True if all fetched records have been read.</summary>
     private bool Read(FetchedRecords records, ref List<ConsumerRecord<TKey, TValue>>? read, ref Position before)
     {
-        while (read is null || read.Count < options.MaxPollRecords)
+        while (read is null || read.Count < Limit)
         {
             if (!records.MoveNext())
             {

@@ -50,7 +50,7 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
         _consumer = consumer;
         _state = new(topic, options, consumer.Time);
         _loop = new(topic, consumer, options, _state);
-        _shared = new(topic, _state, new(topic, consumer, options, _loop.Deserializers), options.MaxBytes);
+        _shared = new(topic, _state, new(topic, consumer, options, _loop.Deserializers), options);
     }
 
     public string Topic { get; }
@@ -69,6 +69,9 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
 
     /// <summary>Completes when the table has stopped: with the failure, or with null after its disposal.</summary>
     internal Task<KafkaException?> Stopped => _state.Stopped;
+
+    /// <inheritdoc cref="TableState{TKey, TValue}.HeldUp"/>
+    internal Task HeldUp => _state.HeldUp;
 
     internal ISharedTable Shared => _shared;
 
@@ -112,13 +115,17 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     /// </summary>
     /// <param name="key">If the handler has also read this key, handlers of no other input partition may read and write it.</param>
     /// <param name="value">A new object, and not a changed one from a look-up: an abort cannot undo such a change.</param>
-    /// <exception cref="InvalidOperationException">The caller is not a handler of a service with a <c>TransactionalProducer</c>.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The caller is not a handler of a service with a <c>TransactionalProducer</c>. Or the value is the table's own mutable object,
+    /// which stops the service.
+    /// </exception>
     /// <exception cref="ClientConfigurationException">The table lacks a <see cref="KafkaTableOptions.ValueSerializer"/> or a key's serializer.</exception>
     /// <exception cref="ArgumentException">The table's deserializers cannot read back what its serializers have written.</exception>
     /// <exception cref="KafkaException">The key belongs to another input partition, which stops the service. Or the send has failed.</exception>
     public void Set(TKey key, TValue value)
     {
         var (transaction, use) = RequireHandler(key);
+        use.RequireNew(transaction, key, value);
         use.Send(transaction, key, _shared.Codec.Serialize(key, value));
     }
 
@@ -139,7 +146,8 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
 
     /// <summary>
     /// Waits until look-ups show a record, or a later one of its key. For a record of a transaction, call this after the
-    /// commit. After an abort, it completes once the table has skipped the record.
+    /// commit. After an abort, it completes once the table has skipped the record. A handler of an exactly-once service sees the
+    /// records of its own transaction without a wait.
     /// </summary>
     /// <param name="sent">The result of the record's send.</param>
     /// <param name="cancellation">Cancels the wait.</param>
@@ -161,6 +169,10 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     /// Waits until look-ups show every record that was committed before this call, whoever wrote it. It asks the brokers for the
     /// topic's ends, so it also waits for the transactions that are open. Concurrent calls share their requests.
     /// </summary>
+    /// <remarks>
+    /// An exactly-once service waits by itself where its own writes need it. Once a handler's transaction has written to the topic, the
+    /// table cannot read past that transaction, and this call completes at once.
+    /// </remarks>
     /// <exception cref="KafkaTimeoutException"><c>default.api.timeout.ms</c> has passed.</exception>
     /// <exception cref="KafkaException">The table has failed.</exception>
     public Task WaitUntilCurrentAsync(CancellationToken cancellation = default) => WaitAsync(null, cancellation);
@@ -228,6 +240,12 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
 
     private async Task WaitAsync(RecordMetadata? sent, CancellationToken cancellation)
     {
+        if (_shared.HasHandlerSent(sent))
+        {
+            // The table would wait for the very transaction that waits for the table.
+            return;
+        }
+
         try
         {
             await _state.WaitForAsync(sent, TimeSpan.FromMilliseconds(_consumer.DefaultApiTimeoutMs), cancellation).ConfigureAwait(false);

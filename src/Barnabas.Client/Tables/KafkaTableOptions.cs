@@ -42,6 +42,12 @@ public sealed record KafkaTableOptions
     /// </summary>
     public ISerializer? ValueSerializer { get; init; }
 
+    /// <summary>
+    /// Lets handlers of several input partitions read and write one key, for as long as one process has all of those partitions. Set it to
+    /// run a single instance, such as while you work off the records from before and after an addition of partitions.
+    /// </summary>
+    public bool SharesKeysInProcess { get; init; }
+
     internal bool IsNearlyFull(long bytes) => bytes > 0.9 * MaxBytes;
 
     internal void Check()

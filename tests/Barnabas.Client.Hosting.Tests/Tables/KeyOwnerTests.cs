@@ -101,6 +101,15 @@ public sealed class KeyOwnerTests(Cluster cluster) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task One_instance_can_work_off_a_key_that_is_in_two_partitions()
+    {
+        await Task.WhenAll(_totals.SendAsync(0, Enumerable.Repeat("moved", 50)), _totals.SendAsync(1, Enumerable.Repeat("moved", 50)));
+        await using var service = await _totals.StartAsync(Totals.Count, table: new() { SharesKeysInProcess = true });
+
+        Assert.Equal(["moved=100"], await _totals.AfterAsync(100));
+    }
+
+    [Fact]
     public async Task A_key_may_move_to_another_partition_between_two_starts()
     {
         await _totals.SendAsync(0, "moved");

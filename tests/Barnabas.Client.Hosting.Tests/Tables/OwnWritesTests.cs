@@ -228,6 +228,47 @@ public sealed class OwnWritesTests(Cluster cluster) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_value_that_was_changed_in_place_stops_the_service_before_a_retry_counts_twice()
+    {
+        await _totals.SendAsync(0, "a", "a");
+        await using var service = await _totals.NewInstance().StartAsync<string>(
+            _totals.Service with { Retries = int.MaxValue },
+            static handlers => handlers.Handle(static (record, services, _) =>
+            {
+                var table = services.GetRequiredService<KafkaTable<string, List<long>>>();
+                List<long> offsets = table.GetValueOrDefault(record.Key) ?? [];
+                offsets.Add(record.Offset);
+                table.Set(record.Key, offsets);
+                return Task.CompletedTask;
+            }),
+            services => services.AddKafkaTable<string, List<long>>(
+                _totals.Topic,
+                static options => options with { ValueDeserializer = Deserializers.Json<List<long>>() },
+                new() { ValueSerializer = Serializers.Json<List<long>>() }));
+
+        Assert.Contains("to the object that the table holds", (await Totals.FailureOfAsync(service)).Message);
+        Assert.Equal(["a=[0]"], await _totals.AfterAsync(1));
+    }
+
+    [Fact]
+    public async Task A_handler_does_not_wait_for_its_own_transaction()
+    {
+        await _totals.Kafka.FillAsync(_totals.Input, 5);
+        await using var service = _totals.NewInstance();
+        await _totals.StartAsync(
+            async (table, record) =>
+            {
+                var sent = await service.Producer.SendAsync(new(_totals.Topic, record.Key, $"{Totals.ValueOf(table, record.Key) + 1}"));
+                await Totals.Count(table, record);
+                await table.WaitForAsync(sent);
+                await table.WaitUntilCurrentAsync();
+            },
+            instance: service);
+
+        Assert.Equal(["0=10"], await _totals.AfterAsync(5));
+    }
+
+    [Fact]
     public async Task A_table_that_the_host_does_not_know_takes_part_too()
     {
         await _totals.Kafka.FillAsync(_totals.Input, 200);

@@ -75,6 +75,49 @@ public sealed class TableRebalanceTests(Cluster cluster) : IAsyncLifetime
         Assert.Equal([$"0={_rounds + 2}", $"1={_rounds + 2}"], await _totals.AfterAsync(2 * (_rounds + 2)));
     }
 
+    [Fact]
+    public async Task An_instance_that_starts_again_does_not_wait_for_its_own_open_transaction()
+    {
+        await _totals.SendAsync(0, "0");
+        await using var lastRun = _totals.Kafka.CreateProducer<string, string>(
+            new ProducerOptions { TransactionalId = $"{_totals.Group}-first", TransactionTimeoutMs = 600_000 });
+        await lastRun.InitTransactionsAsync();
+        lastRun.BeginTransaction();
+        await lastRun.SendAsync(new(_totals.Topic, "0", "1000000"));
+
+        await using Instance restarted = await StartAsync("first");
+
+        Assert.Equal(["0=1"], await _totals.AfterAsync(1));
+    }
+
+    [Fact]
+    public async Task A_table_that_has_lost_its_topic_still_serves_look_ups_in_a_new_partition_but_no_writes()
+    {
+        await _totals.Kafka.FillAsync(_totals.Topic, 1, first: 7);
+        string input = cluster.NewName("late");
+        ConcurrentQueue<int> seen = [];
+        await using Instance service = await _totals.StartAsync(
+            (table, record) =>
+            {
+                seen.Enqueue(Totals.ValueOf(table, "0"));
+                return record.Offset == 0 ? Task.CompletedTask : Totals.Count(table, record);
+            },
+            Instance.Reading(input),
+            table: new() { MaxStaleness = TimeSpan.FromMilliseconds(300) });
+        (await _totals.Kafka.Admin.DeleteTopicsAsync([_totals.Topic])).EnsureSuccess();
+        await Poll.UntilAsync("the table is cut off", Cluster.Bound, () => Totals.TableOf(service).Status.Error is not null);
+
+        await _totals.Kafka.CreateTopicAsync(input);
+        await _totals.Kafka.FillAsync(input, 1);
+        await _totals.Kafka.CommittedIsAsync(_totals.Group, input, 1);
+        await _totals.Kafka.FillAsync(input, 1);
+        await Poll.UntilAsync("the handler has tried to write", Cluster.Bound, () => seen.Count == 2);
+
+        await service.HealthIsAsync(HealthStatus.Degraded, $"waits until the table of {_totals.Topic} is current");
+        Assert.Equal([7, 7], seen);
+        Assert.Equal(1, await _totals.Kafka.CommittedAsync(_totals.Group, input));
+    }
+
     private Task<Instance> StartAsync(string member) => _totals.StartAsync(
         (table, record) =>
         {

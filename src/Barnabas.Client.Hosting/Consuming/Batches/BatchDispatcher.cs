@@ -68,6 +68,9 @@ internal sealed class BatchDispatcher<TKey, TValue>(
     /// <summary>Null unless the service is exactly-once.</summary>
     public ServiceTables? Tables { get; init; }
 
+    /// <summary>Whether batches may grow beyond <c>max.poll.records</c>, because a commit costs more than that many records of a fast handler.</summary>
+    public bool ExtendsBatches { get; init; }
+
     private bool CanRepeat => !context.Abort.IsCancellationRequested && transactions is not { CanBegin: false };
 
     private TimeSpan PauseLeft => _pause == TimeSpan.Zero ? TimeSpan.Zero : _pause - context.Time.GetElapsedTime(_failedAt);
@@ -191,6 +194,9 @@ internal sealed class BatchDispatcher<TKey, TValue>(
         TimeSpan?[] limits = [context.MaxPollInterval, transactions?.Timeout, timesBatches ? context.Service.HandlerTimeout : null];
         return limits.OfType<TimeSpan>().Min();
     }
+
+    private static long BytesOf(ConsumerRecords<TKey, TValue> batch) =>
+        batch.Sum(static record => (long)record.SerializedKeySize + record.SerializedValueSize);
 
     /// <summary>The first records of the backlog, as objects that no handler has seen. Null if they have to be polled again.</summary>
     private ConsumerRecords<TKey, TValue>? Take(int count)
@@ -376,7 +382,8 @@ internal sealed class BatchDispatcher<TKey, TValue>(
                 : CallAsync(cancellation);
             await handling.UnlessCancelledAsync(cancellation).ConfigureAwait(false);
             elapsed = context.Time.GetElapsedTime(start);
-            _sizer.OnHandled(batch.Count, elapsed);
+            _sizer.OnHandled(batch.Count, elapsed, ExtendsBatches ? BytesOf(batch) : null);
+            consumer.PollLimit = Math.Max(context.Consumer.MaxPollRecords, _sizer.Size);
         }
 
         Task CallAsync(CancellationToken token) =>

@@ -32,7 +32,7 @@ internal sealed class ServiceTables : IDisposable
     public bool IsPaused => _session.Awaited is not null;
 
     /// <summary>Whether some partitions may not be handled yet.</summary>
-    public bool HasNewPartitions => !_arriving.IsEmpty;
+    public bool HasNewPartitions => !_arriving.IsEmpty && !_session.Uses.IsEmpty;
 
     public bool IsNew(TopicPartition partition) => _arriving.Contains(partition);
 
@@ -64,7 +64,7 @@ internal sealed class ServiceTables : IDisposable
             _session.Join(table, isCurrent: false);
         }
 
-        _arriving.OnAssigned(_session.Uses.IsEmpty ? [] : added);
+        _arriving.OnAssigned(added);
     }
 
     /// <inheritdoc cref="ArrivingPartitions{TWait}.OnReleased"/>
@@ -76,11 +76,11 @@ internal sealed class ServiceTables : IDisposable
 
     public void OnPolled(Func<Dictionary<TopicPartition, OffsetAndMetadata>> positions)
     {
-        if (HasNewPartitions)
+        if (!_arriving.IsEmpty)
         {
             _arriving.OnPositions(positions().Select(static pair => (pair.Key, pair.Value.Offset)), _session.BeginWait);
             _arriving.EndWaits(static wait => wait.IsOver);
-            _held = _arriving.Held;
+            _held = HasNewPartitions ? _arriving.Held : [];
         }
     }
 

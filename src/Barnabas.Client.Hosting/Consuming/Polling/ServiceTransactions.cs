@@ -5,10 +5,12 @@ using Barnabas.Client.Producing.Transactions;
 namespace Barnabas.Client.Hosting.Consuming.Polling;
 
 /// <summary>Runs the transactions of an exactly-once service, and waits out an outage at each step. Used by the poll loop only.</summary>
-internal sealed class ServiceTransactions(ITransactionalProducer producer, ServiceContext context)
+internal sealed class ServiceTransactions(ServiceProducer producer, ServiceContext context)
 {
+    private readonly ITransactionalProducer _producer = producer.Value;
+
     /// <summary>The producer's <c>transaction.timeout.ms</c>.</summary>
-    public TimeSpan Timeout => TimeSpan.FromMilliseconds(producer.TransactionTimeoutMs);
+    public TimeSpan Timeout => TimeSpan.FromMilliseconds(_producer.TransactionTimeoutMs);
 
     /// <summary>False before the start, while the outcome of a transaction is unknown, and after a fatal error.</summary>
     public bool CanBegin { get; private set; }
@@ -18,7 +20,7 @@ internal sealed class ServiceTransactions(ITransactionalProducer producer, Servi
 
     public async Task StartAsync(CancellationToken cancellation)
     {
-        await context.RetryAsync("start its transactions", () => producer.InitTransactionsAsync(cancellation), cancellation).ConfigureAwait(false);
+        await context.RetryAsync("start its transactions", () => producer.StartAsync(cancellation), cancellation).ConfigureAwait(false);
         CanBegin = true;
     }
 
@@ -28,21 +30,21 @@ internal sealed class ServiceTransactions(ITransactionalProducer producer, Servi
         Func<Task> work, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, Func<ConsumerGroupMetadata> group, CancellationToken cancellation)
     {
         CanBegin = false;
-        Watched = TransactionStart.Begin(producer);
+        Watched = TransactionStart.Begin(_producer);
         bool isCommitting = false;
         try
         {
             await work().ConfigureAwait(false);
             using (context.Waits.Begin("add its offsets to its transaction"))
             {
-                await producer.SendOffsetsToTransactionAsync(offsets, group(), cancellation).ConfigureAwait(false);
+                await _producer.SendOffsetsToTransactionAsync(offsets, group(), cancellation).ConfigureAwait(false);
             }
 
             isCommitting = true;
             // After a timeout the commit goes on, and calling it again resumes the wait. Until its outcome is known, the batch must be neither repeated nor
             // skipped.
             await context.RetryAsync(
-                "commit its transaction", () => producer.CommitTransactionAsync(cancellation), cancellation, static failure => failure is KafkaTimeoutException)
+                "commit its transaction", () => _producer.CommitTransactionAsync(cancellation), cancellation, static failure => failure is KafkaTimeoutException)
                 .ConfigureAwait(false);
             CanBegin = true;
         }
@@ -55,7 +57,7 @@ internal sealed class ServiceTransactions(ITransactionalProducer producer, Servi
 
     private async Task AbortAsync(CancellationToken cancellation)
     {
-        await context.RetryAsync("abort its transaction", () => producer.AbortTransactionAsync(cancellation), cancellation).ConfigureAwait(false);
+        await context.RetryAsync("abort its transaction", () => _producer.AbortTransactionAsync(cancellation), cancellation).ConfigureAwait(false);
         CanBegin = true;
     }
 

@@ -31,17 +31,22 @@ internal sealed class ReadProgress(TopicSurvey first)
     {
         get
         {
-            PartitionLag[] behind = [.. _lags.Take(_goal?.Ends.Length ?? 0).Where(lag => OffsetsLeft(lag) > 0)];
+            PartitionLag[] behind = [.. Behind];
             if (behind.Length == 0)
             {
                 return null;
             }
 
-            return Array.TrueForAll(behind, static lag => lag.Position >= lag.End && lag.End < lag.HighWatermark)
+            return Array.TrueForAll(behind, IsAtOpenTransaction)
                 ? $"an open transaction holds it up at {behind[0].Partition}@{behind[0].Position}"
                 : $"it has at least {behind.Sum(OffsetsLeft)} offsets left to read, some of them in {behind[0].Partition}";
         }
     }
+
+    /// <summary>Whether an open transaction keeps a partition from reaching the goal.</summary>
+    public bool IsHeldUp => Behind.Any(IsAtOpenTransaction);
+
+    private IEnumerable<PartitionLag> Behind => _lags.Take(_goal?.Ends.Length ?? 0).Where(lag => OffsetsLeft(lag) > 0);
 
     /// <summary>Whether a survey has ends that this reading has yet to reach.</summary>
     public bool Awaits(TopicSurvey survey) => survey.Round > _reachedRound && survey.IsOfSameTopic(first);
@@ -73,6 +78,8 @@ internal sealed class ReadProgress(TopicSurvey first)
         Complete = MayLackTombstones ? Complete : reached;
         return reached;
     }
+
+    private static bool IsAtOpenTransaction(PartitionLag lag) => lag.Position >= lag.End && lag.End < lag.HighWatermark;
 
     private long OffsetsLeft(PartitionLag lag) => _goal!.Ends[lag.Partition.Partition] - Math.Max(0, lag.Position);
 

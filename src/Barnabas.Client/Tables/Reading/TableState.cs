@@ -20,6 +20,7 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
     private readonly Lock _gate = new();
     private readonly Moment _created = Moment.Of(time);
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _heldUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<KafkaException?> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<ChangeQueue<TKey, TValue>> _watchers = [];
     private readonly HashSet<Waiter> _waiters = [];
@@ -41,6 +42,9 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
     public ITableFollower? Follower { get => _follower; set => _follower = value; }
 
     public Task<KafkaException?> Stopped => _stopped.Task;
+
+    /// <summary>Completes if an open transaction keeps the table from becoming ready.</summary>
+    public Task HeldUp => _heldUp.Task;
 
     public bool IsReady => _shown is not null;
 
@@ -227,6 +231,10 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
             if (_shown == load)
             {
                 Follower?.OnRead(records.NextOffsets, load.Progress.Complete?.Round ?? 0);
+            }
+            else if (!IsReady && load.Progress.IsHeldUp)
+            {
+                _heldUp.TrySetResult();
             }
 
             if (_shown == load && _waiters.Count > 0)

@@ -10,6 +10,12 @@ internal interface ITableUse
     /// <summary>Whether the service has ever tried to write to the table.</summary>
     bool IsWriter { get; }
 
+    /// <summary>
+    /// Whether the service may go on without the table being current, because the table is cut off and has only served for look-ups.
+    /// The service's first write then makes up for the wait.
+    /// </summary>
+    bool TrySkipWait();
+
     /// <summary>Adds a record of the table's topic to the transaction's writes. Returns the receiver of the record's outcome.</summary>
     object? OnSend(TableTransaction transaction, RecordScratch record, object? receiver);
 

@@ -8,6 +8,7 @@ internal sealed class OpenWrites<TKey, TValue>
     where TKey : notnull
 {
     private readonly Dictionary<TKey, OwnWrite<TKey, TValue>> _writes = new(KeyComparer.Of<TKey>());
+    private readonly List<OwnWrite<TKey, TValue>> _sent = [];
     private readonly HashSet<TKey> _read = new(KeyComparer.Of<TKey>());
 
     /// <summary>The keys that another service has changed since the handler has read them.</summary>
@@ -20,6 +21,9 @@ internal sealed class OpenWrites<TKey, TValue>
     public IReadOnlyCollection<OwnWrite<TKey, TValue>> All => _writes.Values;
 
     public OwnWrite<TKey, TValue>? Find(TKey key) => _writes.TryGetValue(key, out OwnWrite<TKey, TValue>? write) ? write : null;
+
+    /// <summary>Whether the record at this place is one of the writes, even if a later one has replaced it.</summary>
+    public bool HasSent(int partition, long offset) => _sent.FindLastIndex(write => write.Partition == partition && write.Offset == offset) >= 0;
 
     public bool HasRead(TKey key) => _hasReadAll || _read.Contains(key);
 
@@ -44,6 +48,7 @@ internal sealed class OpenWrites<TKey, TValue>
         ref OwnWrite<TKey, TValue>? latest = ref CollectionsMarshal.GetValueRefOrAddDefault(_writes, write.Row.Key, out _);
         write.Follow(latest);
         latest = write;
+        _sent.Add(write);
     }
 
     public void OnCommitOf(OpenWrites<TKey, TValue> other)
@@ -57,6 +62,7 @@ internal sealed class OpenWrites<TKey, TValue>
     public void Clear()
     {
         _writes.Clear();
+        _sent.Clear();
         ForgetReads();
     }
 

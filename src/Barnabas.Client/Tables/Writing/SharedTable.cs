@@ -5,7 +5,7 @@ using Barnabas.Client.Tables.Reading;
 namespace Barnabas.Client.Tables.Writing;
 
 /// <summary>The part of a table that the exactly-once services of its process share. Thread-safe.</summary>
-internal sealed class SharedTable<TKey, TValue>(string topic, TableState<TKey, TValue> state, TableCodec<TKey, TValue> codec, long maxBytes)
+internal sealed class SharedTable<TKey, TValue>(string topic, TableState<TKey, TValue> state, TableCodec<TKey, TValue> codec, KafkaTableOptions options)
     : ISharedTable, ITableFollower
     where TKey : notnull
 {
@@ -35,13 +35,18 @@ internal sealed class SharedTable<TKey, TValue>(string topic, TableState<TKey, T
 
     public string Delay => state.Delay;
 
+    public bool SharesKeys => options.SharesKeysInProcess;
+
+    /// <summary>Whether the table shows its last known values because it cannot read its topic, which may last for ever.</summary>
+    public bool IsCutOff => state.IsHoldingBack || (state.Status is { Error: not null } status && status.Staleness > options.MaxStaleness);
+
     public bool IsFull
     {
         get
         {
             lock (Gate)
             {
-                return Committed.Bytes > maxBytes;
+                return Committed.Bytes > options.MaxBytes;
             }
         }
     }
@@ -54,6 +59,10 @@ internal sealed class SharedTable<TKey, TValue>(string topic, TableState<TKey, T
         _ = state.Content;
         return (TableUse<TKey, TValue>?)transaction.UseOf(this, isCurrent: transaction == _creator);
     }
+
+    /// <summary>Whether the calling handler's transaction has sent this record, or for null any record, to the topic.</summary>
+    public bool HasHandlerSent(RecordMetadata? sent) =>
+        IsReady && TableTransaction.Current?.Find(this) is TableUse<TKey, TValue> use && use.HasSent(sent);
 
     public async Task CatchUpAsync(CancellationToken cancellation) =>
         await state.WaitForAsync(null, Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

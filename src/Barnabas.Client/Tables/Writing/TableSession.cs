@@ -62,15 +62,16 @@ internal sealed class TableSession(string group, Func<string?> clusterId, Cancel
         {
             if (Find(table) is null)
             {
-                _uses = [.. _uses.Where(static use => use.Table.IsReady).Append(table.Join(this)).OrderBy(static use => use.Table.Turn.Rank)];
-                PauseFor(isCurrent ? [] : [table]);
+                ITableUse added = table.Join(this);
+                _uses = [.. _uses.Where(static use => use.Table.IsReady).Append(added).OrderBy(static use => use.Table.Turn.Rank)];
+                PauseFor(isCurrent ? [] : [added]);
             }
         }
 
         return true;
     }
 
-    public TableWait BeginWait() => new(_uses.Select(static use => use.Table), closing);
+    public TableWait BeginWait() => new(_uses, closing);
 
     /// <summary>The next transaction waits for one that has begun without a turn.</summary>
     public void GiveWayTo(TableTransaction? rival) => _rival = rival?.Ended ?? Task.CompletedTask;
@@ -104,18 +105,19 @@ internal sealed class TableSession(string group, Func<string?> clusterId, Cancel
             use.End(isCommitted);
             if (use.IsWriter && use.Table.IsFull)
             {
-                PauseFor([use.Table]);
+                PauseFor([use]);
             }
         }
     }
 
-    private static bool NeedsTurn(ITableUse use) => use.IsWriter && use.Table.Turn.IsNeeded;
-
-    private void PauseFor(ISharedTable[] tables)
+    /// <summary>No further transaction begins until these tables are current.</summary>
+    public void PauseFor(ITableUse[] uses)
     {
         lock (_gate)
         {
-            _pauses = [.. _pauses.Where(static pause => !pause.IsOver), new TableWait(tables, closing)];
+            _pauses = [.. _pauses.Where(static pause => !pause.IsOver), new TableWait(uses, closing)];
         }
     }
+
+    private static bool NeedsTurn(ITableUse use) => use.IsWriter && use.Table.Turn.IsNeeded;
 }

@@ -71,6 +71,9 @@ internal sealed class TableTransaction(TableSession session) : ISendWatcher, IDi
         return failure;
     }
 
+    /// <summary>Returns null for a table that is new to the service.</summary>
+    public ITableUse? Find(ISharedTable table) => session.Find(table);
+
     /// <summary>Returns null for a table in another cluster.</summary>
     /// <param name="table">A table that is ready.</param>
     /// <param name="isCurrent">Whether the table needs no wait even if it is new to the service.</param>

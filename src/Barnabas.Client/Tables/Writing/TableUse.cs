@@ -1,5 +1,6 @@
 using Barnabas.Client.Errors;
 using Barnabas.Client.Producing.Accumulating;
+using Barnabas.Client.Records;
 using Barnabas.Client.Tables.Content;
 using Barnabas.Protocol.Errors;
 
@@ -12,6 +13,8 @@ namespace Barnabas.Client.Tables.Writing;
 internal sealed class TableUse<TKey, TValue>(SharedTable<TKey, TValue> table, TableSession session) : ITableUse
     where TKey : notnull
 {
+    private static readonly bool HasMutableValues = !typeof(TValue).IsValueType && Mutability.Allows(typeof(TValue));
+
     private readonly OpenWrites<TKey, TValue> _open = new();
 
     /// <summary>The number and the header's value of each input partition as an owner.</summary>
@@ -21,12 +24,24 @@ internal sealed class TableUse<TKey, TValue>(SharedTable<TKey, TValue> table, Ta
     private TableTransaction? _transaction;
 
     private volatile bool _isWriter;
+    private volatile bool _hasSkippedWait;
 
     public ISharedTable Table => table;
 
     public bool IsWriter => _isWriter;
 
     private TableSession Session => session;
+
+    public bool TrySkipWait()
+    {
+        if (_isWriter || !table.IsCutOff)
+        {
+            return false;
+        }
+
+        _hasSkippedWait = true;
+        return true;
+    }
 
     public Row<TKey, TValue>? Find(TableTransaction transaction, TKey key)
     {
@@ -68,6 +83,26 @@ internal sealed class TableUse<TKey, TValue>(SharedTable<TKey, TValue> table, Ta
         }
     }
 
+    /// <summary>Whether the open transaction has sent this record, or for null any record, to the table's topic.</summary>
+    public bool HasSent(RecordMetadata? sent)
+    {
+        lock (table.Gate)
+        {
+            return sent is { } record ? _open.HasSent(record.Partition, record.Offset) : _open.All.Count > 0;
+        }
+    }
+
+    /// <summary>An object that was changed in place has already changed the table, so only a new start makes the table right again.</summary>
+    public void RequireNew(TableTransaction transaction, TKey key, TValue value)
+    {
+        if (HasMutableValues && value is not null && ReferenceEquals(value, ShownValueOf(key)))
+        {
+            throw transaction.Fail(new InvalidOperationException(
+                $"A handler has set the key '{KeyText.Of(key)}' of the table of {table.Topic} to the object that the table holds. An abort "
+                    + $"could not undo a change to that object. Pass a new {typeof(TValue).Name}, or make the type immutable."));
+        }
+    }
+
     /// <summary>Sends a record of the table's own serializers, and returns its buffer.</summary>
     public void Send(TableTransaction transaction, TKey key, RecordScratch record)
     {
@@ -104,6 +139,14 @@ internal sealed class TableUse<TKey, TValue>(SharedTable<TKey, TValue> table, Ta
 
     private Row<TKey, TValue>? OwnRowOf(TKey key) => (_open.Find(key) ?? table.Committed.Find(key))?.Row;
 
+    private object? ShownValueOf(TKey key)
+    {
+        lock (table.Gate)
+        {
+            return (OwnRowOf(key) ?? table.State.Content.Find(key)) is { } row ? row.Value : null;
+        }
+    }
+
     private Dictionary<TKey, Row<TKey, TValue>> OwnRows()
     {
         var rows = new Dictionary<TKey, Row<TKey, TValue>>(KeyComparer.Of<TKey>());
@@ -129,6 +172,13 @@ internal sealed class TableUse<TKey, TValue>(SharedTable<TKey, TValue> table, Ta
     private OwnWrite<TKey, TValue> Add(TableTransaction transaction, Row<TKey, TValue> row, RecordScratch record, object? receiver)
     {
         _isWriter = true;
+        if (_hasSkippedWait)
+        {
+            _hasSkippedWait = false;
+            session.PauseFor([this]);
+            throw transaction.Fail(new RepeatException($"its handler writes to the table of {table.Topic}, which first has to be current"));
+        }
+
         lock (table.Gate)
         {
             Enter(transaction);
@@ -208,14 +258,16 @@ internal sealed class TableUse<TKey, TValue>(SharedTable<TKey, TValue> table, Ta
                 + "Put the record back again while only one instance runs.");
     }
 
-    /// <summary>Another group may share a key of the same partition for as long as both handle that partition in this process.</summary>
+    /// <summary>Owners can share a key only while this process has both of them. Different partitions also need the option.</summary>
     private bool TakesTurnsWith(KeyOwner owner, TopicPartition input) =>
-        owner.Input == input && table.Uses.Exists(use => use.Session.Group == owner.Group && use.Session.Holds(input));
+        (owner.Input == input || table.SharesKeys)
+        && table.Uses.Exists(use => use.Session.Group == owner.Group && use.Session.Holds(owner.Input));
 
     private KafkaException ConflictAt(TKey key, KeyOwner owner, TopicPartition input) => new(
         ErrorCode.PolicyViolation,
         $"The handlers of {owner.Input} in the group {owner.Group} and of {input} in the group {session.Group} both read and write the key "
             + $"'{KeyText.Of(key)}' of the table of {table.Topic}. They can run in different instances, which would lose updates. "
             + "Send all records that change this key to one partition, by giving them one topic and one key, and handle them in one group. "
-            + "If the key has moved because partitions were added, start the service again.");
+            + $"If the key has moved because partitions were added, run one instance with {nameof(KafkaTableOptions.SharesKeysInProcess)} in the "
+            + "table's options until it has no lag.");
 }

@@ -23,6 +23,23 @@ public sealed class BatchSizerTests
         Assert.Equal(expected, sizer.Size);
     }
 
+    [Theory]
+    [InlineData(1, 100, 10_000)]
+    [InlineData(50, 100, 2000)]
+    [InlineData(1, 4096, 1024)]
+    [InlineData(1000, 100, 500)]
+    [InlineData(1, 1_000_000, 500)]
+    public void A_transaction_of_single_records_grows_further_while_it_stays_short_and_small(int microseconds, int bytes, int expected)
+    {
+        var sizer = new BatchSizer(500, TimeSpan.FromSeconds(60));
+        for (int i = 0; i < 20; i++)
+        {
+            sizer.OnHandled(sizer.Size, TimeSpan.FromMicroseconds(sizer.Size * microseconds), (long)sizer.Size * bytes);
+        }
+
+        Assert.InRange(sizer.Size, expected - 1, expected);
+    }
+
     [Fact]
     public void A_handler_that_slows_down_gets_smaller_batches_but_a_short_poll_changes_nothing()
     {
