@@ -90,6 +90,44 @@ public sealed class JsonRoundTripTests
     public void A_writer_still_omits_what_a_reader_restores() => Assert.Equal(
         """{"quantity":0,"currency":null,"isOpen":true}""", Write("no defaults", new Settable { Quantity = 0, Currency = null }));
 
+    [Theory]
+    [InlineData("none")]
+    [InlineData("web")]
+    public void A_get_only_member_that_cannot_be_created_must_have_the_written_value(string options)
+    {
+        string json = Write(options, new Uncreatable { Cents = 7 });
+
+        Assert.Equal(7, Read<Uncreatable>(options, json).Cents);
+        var refusal = Assert.Throws<NotSupportedException>(() => Read<Uncreatable>(options, json.Replace("[1,2]", "[3]", StringComparison.Ordinal)));
+        Assert.Contains("Steps", refusal.Message, StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Fact]
+    public void A_get_only_collection_keeps_its_comparer()
+    {
+        var read = Read<AnyCase>("none", """{"counts":{"Ab":1},"tags":["Ab"]}""");
+
+        Assert.Equal(1, read.Counts["aB"]);
+        Assert.True(read.Tags.Contains("aB"));
+    }
+
+    [Theory]
+    [InlineData("no nulls")]
+    [InlineData("no defaults")]
+    public void Null_in_a_required_parameter_is_read_back(string options)
+    {
+        var value = new Positional(null!, 7, null, null);
+
+        Assert.Equal(value, Read<Positional>(options, Write(options, value)));
+    }
+
+    [Fact]
+    public void A_value_that_would_not_be_in_the_JSON_is_refused_by_the_writer()
+    {
+        Assert.Contains("Amount", Assert.Throws<NotSupportedException>(() => Write("none", new Opaque(7, null))).Message);
+        Assert.Contains("Text", Assert.Throws<NotSupportedException>(() => Write("none", new Opaque(null, new StringBuilder("a")))).Message);
+    }
+
     [Fact]
     public void Null_leaves_a_get_only_collection_as_it_is() => Assert.Empty(Read<Collections>("none", """{"lines":null}""").Lines);
 

@@ -1,4 +1,7 @@
 using System.Collections.Immutable;
+using System.Collections.ObjectModel;
+using System.Numerics;
+using System.Text;
 using System.Text.Json.Serialization;
 
 namespace Barnabas.Client.Tests.Serialization;
@@ -138,6 +141,33 @@ internal static partial class JsonShapes
 
         public string Id => $"{_key}";
     }
+
+    public interface INamed
+    {
+        string Name { get; }
+    }
+
+    public sealed record Named(string Name) : INamed;
+
+    public sealed class Uncreatable
+    {
+        public ReadOnlyCollection<int> Steps { get; } = new([1, 2]);
+
+        public INamed Author { get; } = new Named("a");
+
+        public IReadOnlyList<INamed> Readers { get; } = [new Named("b")];
+
+        public long Cents { get; set; }
+    }
+
+    public sealed class AnyCase
+    {
+        public Dictionary<string, int> Counts { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+        public ISet<string> Tags { get; } = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
+    }
+
+    public sealed record Opaque(BigInteger? Amount, StringBuilder? Text);
 
     public sealed record Paired((long, string) Pair);
 

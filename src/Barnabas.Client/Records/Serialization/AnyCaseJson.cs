@@ -50,7 +50,8 @@ internal static class AnyCaseJson
     {
         var copy = new JsonSerializerOptions(given)
         {
-            TypeInfoResolver = given.TypeInfoResolver?.WithAddedModifier(JsonAbsence.RequireParameters).WithAddedModifier(JsonSetters.Complete),
+            TypeInfoResolver = given.TypeInfoResolver?.WithAddedModifier(JsonAbsence.RequireParameters)
+                .WithAddedModifier(type => JsonSetters.Complete(type, new JsonFixedMembers(given))),
         };
         copy.MakeReadOnly();
         return copy;

@@ -49,8 +49,16 @@ internal static class JsonAbsence
     {
         foreach (JsonPropertyInfo property in type.Properties)
         {
-            if (ConditionOf(property) is JsonIgnoreCondition.WhenWritingNull or JsonIgnoreCondition.WhenWritingDefault
-                && MayBeLeftOut(property, property.IsGetNullable) && (property.IsRequired || !StartsEmpty(type, property)))
+            if (ConditionOf(property) is not (JsonIgnoreCondition.WhenWritingNull or JsonIgnoreCondition.WhenWritingDefault))
+            {
+                continue;
+            }
+
+            // A reference that is not nullable can be null all the same.
+            bool isMissed = MayBeLeftOut(property, property.IsGetNullable)
+                ? property.IsRequired || !StartsEmpty(type, property)
+                : !property.PropertyType.IsValueType && (property.IsRequired || ParameterOf(type, property) is { IsOptional: false });
+            if (isMissed)
             {
                 property.ShouldSerialize = static (_, _) => true;
             }

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Numerics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -88,7 +90,12 @@ internal sealed class JsonLossGuard(JsonSerializerOptions given)
         }
 
         Type declared = type.Type;
-        if (DroppedFieldOf(type) is { } field)
+        if (declared == typeof(BigInteger) || declared == typeof(StringBuilder))
+        {
+            type.OnSerializing = _ => throw new NotSupportedException(
+                $"System.Text.Json would write the properties of a {declared.Name}, but not its value. Use a string, or a converter.");
+        }
+        else if (DroppedFieldOf(type) is { } field)
         {
             type.OnSerializing = _ => throw new NotSupportedException(
                 $"A {declared.Name} would lose its field {field.Name}, because JSON has only properties. Make the field a property, "

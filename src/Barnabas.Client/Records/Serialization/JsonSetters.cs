@@ -4,7 +4,6 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -17,6 +16,7 @@ namespace Barnabas.Client.Records.Serialization;
 internal static class JsonSetters
 {
     private const string Trimmed = "A member whose field cannot be found is compared instead.";
+    private const string Compared = "A collection whose comparer was trimmed compares as JSON does.";
     private const BindingFlags OwnMembers = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     private static readonly Type[] Stacks = [typeof(Stack<>), typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>)];
@@ -40,19 +40,26 @@ internal static class JsonSetters
         }
 
         // Some writers send null for an empty collection, and the type promises that the member is never null.
-        return property.IsGetNullable ? field.SetValue : (owner, value) => field.SetValue(owner, value ?? field.GetValue(owner));
+        return (owner, value) =>
+        {
+            if (value is not null || property.IsGetNullable)
+            {
+                field.SetValue(owner, value is IEnumerable ? WithComparerOf(field.GetValue(owner), value) : value);
+            }
+        };
     }
 
-    public static void Complete(JsonTypeInfo type)
+    public static void Complete(JsonTypeInfo type, JsonFixedMembers fixedMembers)
     {
         List<JsonPropertyInfo> getters = [];
         foreach (JsonPropertyInfo property in type.Properties.Where(static one => one is { Set: null, AssociatedParameter: null } && IsRead(one)))
         {
-            if (HiddenSetterOf(property) is { } set)
+            bool isGetOnly = property.AttributeProvider is PropertyInfo { SetMethod: null };
+            if (HiddenSetterOf(property) is { } set && !(isGetOnly && fixedMembers.CannotCreate(property)))
             {
                 property.Set = set;
             }
-            else if (property.AttributeProvider is PropertyInfo { SetMethod: null })
+            else if (isGetOnly)
             {
                 getters.Add(property);
             }
@@ -61,7 +68,7 @@ internal static class JsonSetters
         // Without hidden state, a getter can only compute its value from the members that are read.
         if (getters.Count > 0 && MayHideState(type))
         {
-            getters.ForEach(getter => CompareAfterReading(type, getter));
+            getters.ForEach(getter => fixedMembers.CompareAfterReading(type, getter));
         }
 
         if (type is { Kind: JsonTypeInfoKind.Enumerable, Type.IsGenericType: true } && Stacks.Contains(type.Type.GetGenericTypeDefinition()))
@@ -98,26 +105,21 @@ internal static class JsonSetters
     /// <summary>Turns <c>_total</c> and the compiler's <c>&lt;total&gt;…</c> into <c>total</c>.</summary>
     private static string BareName(string field) => field.TrimStart('_', '<').Split('>')[0];
 
-    /// <summary>The comparison waits for the end of the object, because the getter may depend on members that follow.</summary>
-    private static void CompareAfterReading(JsonTypeInfo type, JsonPropertyInfo property)
+    /// <summary>A set or a dictionary that the type has created keeps its way to compare keys. The old one may be shared, so it stays as it is.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = Compared)]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Compared)]
+    private static object WithComparerOf(object? initial, object value)
     {
-        ConditionalWeakTable<object, object?> written = [];
-        property.Set = written.AddOrUpdate;
-        type.OnDeserialized += owner =>
+        if (initial is not IEnumerable or IList or string || initial.GetType().GetProperty("Comparer") is not { } property)
         {
-            if (written.Remove(owner, out object? value) && !AreSame(value, property.Get!(owner), property))
-            {
-                throw new NotSupportedException($"A {type.Type.Name} would lose the value of {property.Name}, which has no setter. Give the "
-                    + "property a setter, which may be private, or a constructor parameter. To leave it out, give it [JsonIgnore].");
-            }
-        };
-    }
+            return value;
+        }
 
-    private static bool AreSame(object? written, object? actual, JsonPropertyInfo property)
-    {
-        return Equals(written, actual) || JsonElement.DeepEquals(Print(written), Print(actual));
-
-        JsonElement Print(object? value) => JsonSerializer.SerializeToElement(value, property.Options.GetTypeInfo(property.PropertyType));
+        object? comparer = property.GetValue(initial);
+        bool isSame = value.GetType() == initial.GetType() && Equals(property.GetValue(value), comparer);
+        return isSame || initial.GetType().Namespace != typeof(HashSet<>).Namespace
+            ? value
+            : Activator.CreateInstance(initial.GetType(), value, comparer)!;
     }
 
     private static void RefuseReversed(object stack)
