@@ -21,6 +21,7 @@
 #   mirrors         barnabas mirror                docs/design/mirroring.md
 #   services        hosted services, the outbox    docs/design/simulated-services.md
 #   tables          the client's tables            docs/design/simulated-services.md
+#   totals          services with state in tables  docs/design/simulated-services.md
 #
 #        ./simulate.sh all [--minutes N] [--first SEED] [--jobs N]
 #                   all of them on all cores, with new seeds, for 10 minutes by default
@@ -31,7 +32,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")" || exit
 source bin/find-runtime.sh
 find_runtime
 configuration=${CONFIGURATION:-Release}
-kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer tiering restore blackouts sick stops large mirrors services tables)
+kinds=(quorum replication moves nodes zookeeper migration transactions queues balancer tiering restore blackouts sick stops large mirrors services tables totals)
 
 usage() { sed -n '2,/^$/s/^# \{0,1\}//p' simulate.sh; }
 
@@ -45,7 +46,7 @@ project_of() {
         replication | moves) echo Barnabas.Simulation.Replication ;;
         nodes | zookeeper | migration | transactions | queues | balancer | tiering | restore | blackouts | sick | stops | large) echo Barnabas.Simulation.Nodes ;;
         mirrors) echo Barnabas.Simulation.Mirrors ;;
-        services | tables) echo Barnabas.Simulation.Services ;;
+        services | tables | totals) echo Barnabas.Simulation.Services ;;
         *) echo Barnabas.Simulation ;;
     esac
 }

@@ -48,6 +48,15 @@ public sealed class ServiceSuiteTests
         Assert.Contains("3 seeds passed", run.Succeeded().Error);
     }
 
+    /// <summary>Odd and even seeds have different group protocols.</summary>
+    [Fact]
+    public async Task Simulated_totals_equal_their_input()
+    {
+        int seeds = Storm.IsOn ? 8 : 2;
+        ToolResult run = await Tool.RunAsync(PathOf("Barnabas.Simulation.Services"), ["totals", "--seeds", $"{seeds}"], bound: Bound);
+        Assert.Contains($"{seeds} seeds passed", run.Succeeded().Error);
+    }
+
     private static string PathOf(string project) =>
         Path.Combine(AppContext.BaseDirectory.Replace("Barnabas.Client.Outbox.EndToEnd.Tests", project), project);
 }

@@ -6,7 +6,7 @@ namespace Barnabas.Scripts.Tests;
 /// <summary><c>./simulate.sh all</c>, with a <c>dotnet</c> that builds nothing and plays the simulators.</summary>
 public sealed class SimulateScriptTests : IDisposable
 {
-    private static readonly string[] Kinds = ["quorum", "replication", "moves", "nodes", "zookeeper", "migration", "transactions", "queues", "balancer", "tiering", "restore", "blackouts", "sick", "stops", "large", "mirrors", "services", "tables"];
+    private static readonly string[] Kinds = ["quorum", "replication", "moves", "nodes", "zookeeper", "migration", "transactions", "queues", "balancer", "tiering", "restore", "blackouts", "sick", "stops", "large", "mirrors", "services", "tables", "totals"];
 
     private readonly string _root = Directory.CreateTempSubdirectory("barnabas simulate-").FullName;
 

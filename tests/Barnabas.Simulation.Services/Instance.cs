@@ -193,12 +193,4 @@ internal sealed class Instance(World world, string name) : IBrokerDialer
             ConsumerRecords<string, string> records, Exception failure, int attempt, CancellationToken cancellation) =>
             new(attempt == 1 ? AfterFailure.Retry : AfterFailure.SkipFailingRecord);
     }
-
-    /// <summary>The default lifetime would keep Ctrl+C from ending the simulator.</summary>
-    private sealed class NoSignals : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
 }

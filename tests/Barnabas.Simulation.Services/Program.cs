@@ -2,9 +2,10 @@ using System.Diagnostics;
 using System.Globalization;
 using Barnabas.Simulation.Services;
 using Barnabas.Simulation.Services.Tables;
+using Barnabas.Simulation.Services.Totals;
 
 // Runs seeds and prints the outcome of each. --trace also prints the steps and all warnings; --steps names the steps to run.
-// --slow multiplies the timeouts, for a busy machine. A first argument "tables" simulates tables instead of services.
+// --slow multiplies the timeouts, for a busy machine. A first argument "tables" or "totals" chooses that simulation.
 string? Value(string option) => Array.IndexOf(args, option) is >= 0 and var at && at + 1 < args.Length ? args[at + 1] : null;
 
 int first = int.Parse(Value("--first") ?? "1", CultureInfo.InvariantCulture);
@@ -18,7 +19,12 @@ var watch = Stopwatch.StartNew();
 int failed = 0;
 for (int seed = first; seed < first + seeds; seed++)
 {
-    string outcome = args is ["tables", ..] ? await SimulateTablesAsync(seed) : await SimulateServicesAsync(seed);
+    string outcome = args switch
+    {
+        ["tables", ..] => await SimulateTablesAsync(seed),
+        ["totals", ..] => await SimulateTotalsAsync(seed),
+        _ => await SimulateServicesAsync(seed),
+    };
     Console.WriteLine($"seed {seed} {outcome}");
 }
 
@@ -39,6 +45,14 @@ async Task<string> SimulateTablesAsync(int seed)
     await using var scenario = new TableScenario(seed, slowdown, trace);
     string outcome = await OutcomeAsync(() => scenario.RunAsync(steps), () => scenario.Phase);
     return $"keys={scenario.Keys} {outcome}";
+}
+
+async Task<string> SimulateTotalsAsync(int seed)
+{
+    TotalsStep[] steps = Steps<TotalsStep>();
+    await using var bank = new Bank(seed, slowdown, trace);
+    string outcome = await OutcomeAsync(() => new TotalsScenario(bank).RunAsync(steps), () => bank.Phase);
+    return $"payments={bank.Payments.Count} {outcome}";
 }
 
 async Task<string> OutcomeAsync(Func<Task> run, Func<string> phase)
