@@ -12,7 +12,13 @@ builder.Services.AddKafkaProducer<string, string>(options => options with { Tran
 builder.Services
     .AddKafkaConsumerService<string, Payment>(
         new() { Topics = ["payments"], TransactionalProducer = services => services.GetRequiredKeyedService<IKafkaProducer<string, string>>("totals") },
-        options => options with { GroupId = "totals", AutoOffsetReset = AutoOffsetReset.Earliest, ValueDeserializer = Deserializers.Json<Payment>() })
+        options => options with
+        {
+            GroupId = "totals",
+            GroupProtocol = GroupProtocol.Consumer,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            ValueDeserializer = Deserializers.Json<Payment>(),
+        })
     .Handle<AddPayment>();
 
 var app = builder.Build();
