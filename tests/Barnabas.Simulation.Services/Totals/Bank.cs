@@ -48,9 +48,9 @@ internal sealed class Bank : IAsyncDisposable
 
     public string Phase { get; set; } = "the start";
 
-    private int SessionMs => 4000 * _slowdown;
+    private int SessionMs => 6000 * _slowdown;
 
-    private int HeartbeatMs => 400 * _slowdown;
+    private int HeartbeatMs => 500 * _slowdown;
 
     public void Trace(string text) => _trace.WriteLine($"{_clock.Elapsed.TotalSeconds,6:0.0} {text}");
 
