@@ -286,6 +286,7 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
     {
         TableLoad<TKey, TValue>? old = _shown;
         _shown = load;
+        Follower?.OnReloaded();
         _reloadReason = null;
         _loaded.TrySetResult();
         load.Content.OnChange = _watchers.Count > 0 ? Notify : null;

@@ -15,8 +15,9 @@ internal sealed class CommittedWrites<TKey, TValue>
 
     private readonly Dictionary<TKey, OwnWrite<TKey, TValue>> _latest = new(KeyComparer.Of<TKey>());
     private readonly Dictionary<int, Lane> _lanes = [];
+    private long _reloadedAt;
 
-    /// <summary>Counts the calls of <see cref="OnRead"/>.</summary>
+    /// <summary>Counts the calls of <see cref="OnRead"/> and <see cref="OnReloaded"/>.</summary>
     public long Reads { get; private set; }
 
     public long Bytes { get; private set; }
@@ -59,6 +60,9 @@ internal sealed class CommittedWrites<TKey, TValue>
         (lane.NextOffset, lane.ReadAt) = (nextOffset, ++Reads);
     }
 
+    /// <summary>The table shows a new reading of its topic, in which the offsets of earlier writes may mean nothing.</summary>
+    public void OnReloaded() => _reloadedAt = ++Reads;
+
     /// <summary>Drops the writes that the table has read.</summary>
     /// <param name="completeRound">The latest survey whose ends the table has reached. It covers writes whose offsets say nothing.</param>
     public void DropRead(long completeRound)
@@ -70,7 +74,7 @@ internal sealed class CommittedWrites<TKey, TValue>
 
         foreach (Lane lane in _lanes.Values)
         {
-            while (lane.Writes.TryPeek(out var write) && (write.IsReplaced || write.Round <= completeRound || IsRead(write, lane)))
+            while (lane.Writes.TryPeek(out var write) && (write.IsReplaced || IsRead(write, lane) || IsCovered(write, lane, completeRound)))
             {
                 lane.Writes.Dequeue();
                 Kept--;
@@ -92,6 +96,10 @@ internal sealed class CommittedWrites<TKey, TValue>
     /// <summary>A position from before the send proves nothing: the topic may have been truncated or created again since.</summary>
     private static bool IsRead(OwnWrite<TKey, TValue> write, Lane lane) =>
         write.Offset >= 0 && write.Offset < lane.NextOffset && write.SentAt < lane.ReadAt;
+
+    /// <summary>A leader that is cut off from its cluster reports old ends, so a survey never outweighs an offset that is still ahead.</summary>
+    private bool IsCovered(OwnWrite<TKey, TValue> write, Lane lane, long completeRound) =>
+        write.Round <= completeRound && (write.Offset < lane.NextOffset || write.SentAt < _reloadedAt);
 
     private Lane LaneOf(int partition) => CollectionsMarshal.GetValueRefOrAddDefault(_lanes, partition, out _) ??= new Lane();
 

@@ -79,6 +79,14 @@ internal sealed class SharedTable<TKey, TValue>(string topic, TableState<TKey, T
         return use;
     }
 
+    public void OnReloaded()
+    {
+        lock (Gate)
+        {
+            Committed.OnReloaded();
+        }
+    }
+
     public void OnRead(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> nextOffsets, long completeRound)
     {
         lock (Gate)

@@ -73,6 +73,20 @@ public sealed class CommittedWritesTests
     }
 
     [Fact]
+    public void The_old_ends_of_a_deposed_leader_drop_no_unread_write_but_a_new_reading_does()
+    {
+        Read(0, 7);
+        Commit(Writes.Of("a", 1, offset: 7));
+
+        _writes.DropRead(Round);
+        Assert.NotNull(_writes.Find("a"));
+
+        _writes.OnReloaded();
+        _writes.DropRead(Round);
+        Assert.Null(_writes.Find("a"));
+    }
+
+    [Fact]
     public void Memory_does_not_grow_with_the_writes_while_the_table_is_held_up()
     {
         const int Count = 100_000;
