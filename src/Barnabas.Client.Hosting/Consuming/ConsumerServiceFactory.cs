@@ -1,4 +1,5 @@
 using Barnabas.Client.Consuming;
+using Barnabas.Client.Consuming.Assignors;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Consuming.Batches;
 using Barnabas.Client.Hosting.Consuming.DeadLettering;
@@ -147,8 +148,18 @@ internal sealed class ConsumerServiceFactory(
     {
         ConsumerOptions options = consumerOptions();
         ConsumerServiceRules.Check(service, options);
-        return service.TransactionalProducer is null ? options : options with { IsolationLevel = IsolationLevel.ReadCommitted };
+        return service.TransactionalProducer is null ? options : WithStickyPartitions(options) with { IsolationLevel = IsolationLevel.ReadCommitted };
     }
+
+    /// <summary>
+    /// A partition that moves waits for the tables, and so for a dead instance's transaction. The range assignor also moves partitions
+    /// between live instances. It stays the default for several topics, because a service may rely on getting the same numbers of each.
+    /// </summary>
+    private ConsumerOptions WithStickyPartitions(ConsumerOptions options) =>
+        options.PartitionAssignmentStrategy == ConsumerOptions.DefaultAssignors && options.GroupProtocol == GroupProtocol.Classic
+        && service.Topics.Count == 1 && services.GetServices<ISharedTable>().Any()
+            ? options with { PartitionAssignmentStrategy = [new StickyConsumerAssignor(), .. ConsumerOptions.DefaultAssignors] }
+            : options;
 
     private ServiceContext Context<TKey, TValue>(string name, ConsumerOptions options, HandlerTable<TKey, TValue> handlers, CancellationToken abort)
     {

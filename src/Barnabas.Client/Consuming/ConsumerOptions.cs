@@ -57,7 +57,9 @@ public record ConsumerOptions : ClientOptions
     /// <c>partition.assignment.strategy</c>, in the classic protocol. The group uses an assignor that all members have. If all assignors of a consumer are
     /// cooperative, it keeps its partitions while the group rebalances. To get there from the default, remove the range assignor from one member at a time.
     /// </summary>
-    public IReadOnlyList<IConsumerAssignor> PartitionAssignmentStrategy { get; init; } = [new RangeConsumerAssignor(), new CooperativeStickyConsumerAssignor()];
+    public IReadOnlyList<IConsumerAssignor> PartitionAssignmentStrategy { get; init; } = DefaultAssignors;
+
+    internal static IReadOnlyList<IConsumerAssignor> DefaultAssignors { get; } = [new RangeConsumerAssignor(), new CooperativeStickyConsumerAssignor()];
 
     /// <summary><c>auto.offset.reset</c>: where to start in a partition without a valid offset.</summary>
     /// <remarks>

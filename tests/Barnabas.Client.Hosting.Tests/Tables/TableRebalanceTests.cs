@@ -76,6 +76,35 @@ public sealed class TableRebalanceTests(Cluster cluster) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_loss_of_an_instance_moves_no_partition_between_the_others()
+    {
+        const int Partitions = 6;
+        var totals = new Totals(cluster);
+        await totals.CreateAsync(Partitions);
+        await using Instance dead = await StartMemberAsync("a"), second = await StartMemberAsync("b"), third = await StartMemberAsync("c");
+        (int Partition, string? Member)[] before = await OwnersAsync(members: 3);
+
+        await dead.KillAsync();
+        (await totals.Kafka.Admin.RemoveMembersFromConsumerGroupAsync(totals.Group, [new("a")])).EnsureSuccess();
+
+        Assert.Empty(before.Where(static owner => owner.Member != "a").Except(await OwnersAsync(members: 2)));
+
+        Task<Instance> StartMemberAsync(string member) => totals.StartAsync(Totals.Count, instance: totals.NewInstance(member));
+
+        async Task<(int, string?)[]> OwnersAsync(int members)
+        {
+            (int Partition, string? Member)[] owners = [];
+            await Poll.UntilAsync($"{members} members have all partitions", Cluster.Bound, async () =>
+            {
+                var described = (await totals.Kafka.Admin.DescribeConsumerGroupsAsync([totals.Group])).EnsureSuccess()[totals.Group];
+                owners = [.. from member in described.Members from partition in member.Assignment select (partition.Partition, member.InstanceId)];
+                return owners.Length == Partitions && owners.DistinctBy(static owner => owner.Member).Count() == members;
+            });
+            return owners;
+        }
+    }
+
+    [Fact]
     public async Task An_instance_that_starts_again_does_not_wait_for_its_own_open_transaction()
     {
         await _totals.SendAsync(0, "0");

@@ -15,7 +15,6 @@ builder.Services
         options => options with
         {
             GroupId = "totals",
-            GroupProtocol = GroupProtocol.Consumer,
             AutoOffsetReset = AutoOffsetReset.Earliest,
             ValueDeserializer = Deserializers.Json<Payment>(),
         })
