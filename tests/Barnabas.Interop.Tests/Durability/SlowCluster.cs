@@ -4,6 +4,9 @@ using Barnabas.Interop.Tests.Clusters;
 using Confluent.Kafka;
 using AdminClient = Barnabas.Client.Administration.AdminClient;
 using AdminOptions = Barnabas.Client.Administration.AdminOptions;
+using ConfigAlteration = Barnabas.Client.Administration.Configs.ConfigAlteration;
+using ConfigResource = Barnabas.Client.Administration.Configs.ConfigResource;
+using OffsetSpec = Barnabas.Client.Administration.Offsets.OffsetSpec;
 
 namespace Barnabas.Interop.Tests.Durability;
 
@@ -18,11 +21,11 @@ internal sealed class SlowCluster : IAsyncDisposable
     private readonly IProducer<Null, byte[]> _producer;
     private readonly Stopwatch _clock = Stopwatch.StartNew();
 
-    private SlowCluster(int partitions, ITestOutputHelper output)
+    private SlowCluster(int partitions, ITestOutputHelper output, (string Key, string Value)[] settings)
     {
         _partitions = partitions;
         _output = output;
-        Nodes = [.. Enumerable.Range(0, 3).Select(static _ => new SlowNode(("min.insync.replicas", "2")))];
+        Nodes = [.. Enumerable.Range(0, 3).Select(_ => new SlowNode([("min.insync.replicas", "2"), .. settings]))];
         BrokerProcess[] processes = [.. Nodes.Select(static node => node.Process)];
         foreach (var (index, process) in processes.Index())
         {
@@ -40,9 +43,9 @@ internal sealed class SlowCluster : IAsyncDisposable
     public IEnumerable<string> Verdicts =>
         Nodes.SelectMany(static node => node.Process.Log.Split('\n')).Where(static line => line.Contains(" is sick", StringComparison.Ordinal));
 
-    public static async Task<SlowCluster> StartAsync(int partitions, ITestOutputHelper output)
+    public static async Task<SlowCluster> StartAsync(int partitions, ITestOutputHelper output, params (string Key, string Value)[] settings)
     {
-        var cluster = new SlowCluster(partitions, output);
+        var cluster = new SlowCluster(partitions, output, settings);
         try
         {
             await Task.WhenAll(cluster.Nodes.Select(static node => node.Process.FormatAsync()));
@@ -73,6 +76,27 @@ internal sealed class SlowCluster : IAsyncDisposable
         async () => (await _admin.DescribeTopicsAsync([SlowNode.Topic])).EnsureSuccess().Values
             .All(static topic => topic.Partitions.All(static partition => partition.InSyncReplicas.Length == 3)),
         everyMilliseconds: 500);
+
+    public async Task ConfigureTopicAsync(params (string Key, string Value)[] settings)
+    {
+        var changes = new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
+        {
+            [ConfigResource.Topic(SlowNode.Topic)] = [.. settings.Select(static setting => ConfigAlteration.Set(setting.Key, setting.Value))],
+        };
+        (await _admin.IncrementalAlterConfigsAsync(changes)).EnsureSuccess();
+    }
+
+    /// <summary>Waits until that many partitions have lost their first records.</summary>
+    public Task AwaitExpiryAsync(int partitions)
+    {
+        var starts = Enumerable.Range(0, _partitions)
+            .ToDictionary(static index => new Barnabas.Client.TopicPartition(SlowNode.Topic, index), static _ => OffsetSpec.Earliest);
+        return Poll.UntilAsync(
+            "records have expired",
+            SlowNode.Patience,
+            async () => (await _admin.ListOffsetsAsync(starts)).EnsureSuccess().Values.Count(static start => start.Offset > 1) >= partitions,
+            everyMilliseconds: 1000);
+    }
 
     public Task WriteToEachAsync() => Task.WhenAll(Enumerable.Range(0, _partitions).Select(SendAsync)).WaitAsync(SlowNode.Patience);
 

@@ -105,4 +105,51 @@ public sealed class SlowVolumeTests(ITestOutputHelper output)
         Assert.Empty(cluster.Verdicts);
         Assert.InRange(await load, 0, 1);
     }
+
+    /// <summary>
+    /// With the producer's timestamps, a delay of 0.1 s makes records late. Their notes then cost two syncs in each log, so
+    /// the bound is wider, but writes must recover.
+    /// </summary>
+    [Theory]
+    [InlineData(false, "LogAppendTime", 1)]
+    [InlineData(true, "LogAppendTime", 1)]
+    [InlineData(true, "CreateTime", 15)]
+    public async Task Expiry_on_volumes_with_120_syncs_a_second_keeps_writes_going(bool isTiered, string timestamps, int maxSeconds)
+    {
+        const int Partitions = 300;
+        const int RecordsPerSecond = 2 * Partitions;
+        Storm.Require();
+        using var store = new TemporaryDirectory();
+        await using SlowCluster cluster = await SlowCluster.StartAsync(
+            Partitions,
+            output,
+            ("log.retention.check.interval.ms", "10000"),
+            ("log.initial.task.delay.ms", "0"),
+            ("barnabas.remote.storage.url", new Uri(store.Path).AbsoluteUri),
+            ("rlmm.config.remote.log.metadata.topic.num.partitions", "1"));
+        await cluster.ConfigureTopicAsync(("remote.storage.enable", isTiered ? "true" : "false"), ("message.timestamp.type", timestamps));
+        await cluster.WriteToEachAsync();
+        cluster.Limit(latencyMs: 1000.0 * 2 / 120, atOnce: 2);
+        using var stopping = new CancellationTokenSource();
+        Task<double> load = cluster.LongestWaitAsync(RecordsPerSecond, stopping.Token);
+
+        try
+        {
+            await cluster.WriteToEachAsync();
+            cluster.Note("The retention becomes 10 s.");
+            await cluster.ConfigureTopicAsync(("retention.ms", "10000"));
+
+            // A tiered log expires by segment, and a directory closes two segments a second.
+            await cluster.AwaitExpiryAsync(isTiered ? Partitions / 10 : Partitions);
+            cluster.Note($"Records have expired, after {cluster.Nodes[0].Volume.TakeSynced().Length} syncs of a node.");
+        }
+        finally
+        {
+            await stopping.CancelAsync();
+            output.WriteLine($"The longest wait was {await load:F2} s.");
+        }
+
+        Assert.Empty(cluster.Verdicts);
+        Assert.InRange(await load, 0, maxSeconds);
+    }
 }
