@@ -107,12 +107,12 @@ internal sealed class SharePartition
     }
 
     /// <summary>Whether there is a record to deliver, if the log can be read up to <paramref name="readableEnd"/>.</summary>
-    public bool CanDeliver(long readableEnd) => FreeLocks > 0 && (HasNew(readableEnd) || NextRetry(readableEnd) is not null);
+    public bool CanDeliver(long readableEnd) => FreeLocks > 0 && (HasNew(readableEnd) || RetryInTurn(readableEnd) is not null);
 
     /// <summary>Returns the offsets to read from the log for the next delivery; null if there is nothing to deliver.</summary>
     public DeliveryPlan? Plan(long readableEnd, int maxRecords, bool hasCompany = false)
     {
-        var plan = NextRetry(readableEnd) is { } retry && (_pace.GoesFirst(_nowMs) || !HasNew(readableEnd))
+        var plan = RetryInTurn(readableEnd) is { } retry
             ? Choose(Math.Min(retry, _survey.FirstNew), readableEnd, maxRecords, hasCompany)
             : null;
         return plan ?? (HasNew(readableEnd) ? Choose(_survey.FirstNew, readableEnd, maxRecords, hasCompany) : null);
@@ -364,6 +364,13 @@ internal sealed class SharePartition
 
     /// <summary>Retries go in the order in which their back-offs have ended, so that none starves.</summary>
     private long? NextRetry(long readableEnd) => _ranges.Waiting.FirstDue(_nowMs) is { } first && first < readableEnd ? first : null;
+
+    /// <summary>A retry that is out of turn goes only if no new records are in sight. A running write may move a full window on.</summary>
+    private long? RetryInTurn(long readableEnd)
+    {
+        bool expectsNew = HasNew(readableEnd) || (IsWriting && !IsCrowded && _survey.FirstNew < readableEnd);
+        return _pace.GoesFirst(_nowMs) || !expectsNew ? NextRetry(readableEnd) : null;
+    }
 
     /// <summary>A delivery spans one window at most, because the batches between its records are read too.</summary>
     private DeliveryPlan? Choose(long from, long end, int maxRecords, bool hasCompany)

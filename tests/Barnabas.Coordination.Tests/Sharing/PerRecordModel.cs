@@ -10,6 +10,7 @@ internal sealed class PerRecordModel
     private readonly RetryPace _pace = new();
     private long _logStart;
     private long _now;
+    private bool _isWriting;
 
     public PerRecordModel(long start, IReadOnlyList<StateBatch> stored, SharePartitionSettings settings, long now)
     {
@@ -49,7 +50,9 @@ internal sealed class PerRecordModel
         long firstNew = InFlight.Where(offset => this[offset] is { IsFree: true, HasFailed: false }).DefaultIfEmpty(End).First();
         var fresh = Choose(firstNew, end, max);
         List<long> due = [.. InFlight.Where(offset => this[offset].HasFailed && IsDue(offset)).OrderBy(offset => this[offset].Due)];
-        return due.Count > 0 && (fresh.Count == 0 || _pace.GoesFirst(_now)) ? Choose(Math.Min(due[0], firstNew), end, max) : fresh;
+        bool isCrowded = InFlight.Count(offset => this[offset] is { HasFailed: true, IsSettled: false }) >= Settings.MaxWaiting;
+        bool expectsNew = fresh.Count > 0 || (_isWriting && !isCrowded && firstNew < end);
+        return due.Count > 0 && (!expectsNew || _pace.GoesFirst(_now)) ? Choose(Math.Min(due[0], firstNew), end, max) : fresh;
     }
 
     public List<(long Offset, short Count)> Acquire(LockHolder holder, long from, LogBatch[] batches, int max, bool roundsUp, long now)
@@ -148,12 +151,14 @@ internal sealed class PerRecordModel
 
     public List<(long Offset, sbyte State, short Count)> BeginWrite()
     {
+        _isWriting = true;
         _records.ForEach(static record => record.IsWriting = record.Next is not null);
         return [.. InFlight.Where(offset => this[offset].IsWriting).Select(offset => (offset, (sbyte)this[offset].Next!, this[offset].Count))];
     }
 
     public void EndWrite(bool isCommitted, long now)
     {
+        _isWriting = false;
         var retries = _records.FindAll(record => isCommitted && record is { IsWriting: true, HasFailed: true });
         _pace.OnRecovered(retries.Count(record => record.Next == RecordState.Acknowledged && record.Count >= Settings.DeliveryLimit));
         if (retries.Exists(static record => record.Next == RecordState.Available))

@@ -34,6 +34,26 @@ public sealed class WaitingRecordTests
     }
 
     [Fact]
+    public void A_retry_out_of_turn_does_not_take_the_place_of_records_that_wait_for_a_write()
+    {
+        const long End = 50_000;
+        _partition = new SharePartition(0, [new(0, 0, 0, 1)], new SharePartitionSettings { MaxInFlight = 100 });
+        Work(1, static _ => AcknowledgeType.Release, jobMs: 100);
+        _partition.Acquire(Member, 1, [new(1, 100)], 100, roundsUp: false, _now);
+        Assert.Null(_partition.Acknowledge(Member, [new(51, 100, AcknowledgeType.Accept)], _now, out _));
+        _partition.BeginWrite(1, 1);
+        _partition.EndWrite(isCommitted: true, _now);
+        Assert.Equal(0, _partition.Plan(End, 100)?.First);
+
+        Assert.Null(_partition.Acknowledge(Member, [new(1, 50, AcknowledgeType.Accept)], _now, out _));
+        _partition.BeginWrite(1, 1);
+        Assert.Equal((false, null), (_partition.CanDeliver(End), _partition.Plan(End, 100)));
+
+        _partition.EndWrite(isCommitted: true, _now);
+        Assert.Equal(101, _partition.Plan(End, 100)?.First);
+    }
+
+    [Fact]
     public void What_is_settled_behind_a_waiting_record_needs_no_more_stored_state()
     {
         // In a topic of small transactions, every other offset is a marker.
