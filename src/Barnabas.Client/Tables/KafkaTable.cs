@@ -121,10 +121,13 @@ public sealed class KafkaTable<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     /// </exception>
     /// <exception cref="ClientConfigurationException">The table lacks a <see cref="KafkaTableOptions.ValueSerializer"/> or a key's serializer.</exception>
     /// <exception cref="ArgumentException">The table's deserializers cannot read back what its serializers have written.</exception>
-    /// <exception cref="KafkaException">The key belongs to another input partition, which stops the service. Or the send has failed.</exception>
+    /// <exception cref="KafkaException">
+    /// The key belongs to another input partition, or the topic is not compacted; both stop the service. Or the send has failed.
+    /// </exception>
     public void Set(TKey key, TValue value)
     {
         var (transaction, use) = RequireHandler(key);
+        use.RequireCompaction(transaction);
         use.RequireNew(transaction, key, value);
         use.Send(transaction, key, _shared.Codec.Serialize(key, value));
     }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Text;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Hosting.Tests.Consuming;
@@ -175,7 +176,8 @@ public sealed class OwnWritesTests(Cluster cluster) : IAsyncLifetime
     [Fact]
     public async Task One_transaction_writes_tables_of_several_types_and_a_handler_may_reuse_its_key()
     {
-        string sums = await cluster.NewTopicAsync(), counts = await cluster.NewTopicAsync();
+        string sums = _totals.Topic, counts = cluster.NewName("counts");
+        await _totals.Kafka.CreateTopicAsync(counts, 1, ("cleanup.policy", "compact"));
         await _totals.Kafka.FillAsync(_totals.Input, 200, keys: 2);
         byte[] buffer = new byte[1];
         await using var service = await _totals.NewInstance().StartAsync<string>(
@@ -248,6 +250,31 @@ public sealed class OwnWritesTests(Cluster cluster) : IAsyncLifetime
 
         Assert.Contains("to the object that the table holds", (await Totals.FailureOfAsync(service)).Message);
         Assert.Equal(["a=[0]"], await _totals.AfterAsync(1));
+    }
+
+    [Fact]
+    public async Task A_topic_whose_totals_would_expire_stops_the_service_until_it_is_compacted()
+    {
+        await SetPolicyAsync("delete");
+        await _totals.SendAsync(0, "a");
+        await using (var refused = await _totals.StartAsync(Totals.Count, _totals.Service with { Retries = int.MaxValue }))
+        {
+            Assert.Contains($"{_totals.Topic}, but that topic is not compacted", (await Totals.FailureOfAsync(refused)).Message);
+        }
+
+        await SetPolicyAsync("compact");
+        await using var service = await _totals.StartAsync(Totals.Count);
+
+        Assert.Equal(["a=1"], await _totals.AfterAsync(1));
+
+        async Task SetPolicyAsync(string policy)
+        {
+            var changes = new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
+            {
+                [ConfigResource.Topic(_totals.Topic)] = [ConfigAlteration.Set("cleanup.policy", policy)],
+            };
+            (await _totals.Kafka.Admin.IncrementalAlterConfigsAsync(changes)).EnsureSuccess();
+        }
     }
 
     [Fact]

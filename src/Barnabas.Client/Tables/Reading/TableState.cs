@@ -51,6 +51,9 @@ internal sealed class TableState<TKey, TValue>(string topic, KafkaTableOptions o
     /// <summary>Whether the table keeps its content although it has read a new topic of the same name.</summary>
     public bool IsHoldingBack => _holdReason is not null;
 
+    /// <inheritdoc cref="TopicSurvey.IsCompacted"/>
+    public bool? IsCompacted => _shown?.IsCompacted;
+
     public TableContent<TKey, TValue> Content => _shown?.Content ?? throw Unavailable();
 
     /// <summary>Why the table may lack records, as a clause.</summary>

@@ -103,6 +103,18 @@ internal sealed class TableUse<TKey, TValue>(SharedTable<TKey, TValue> table, Ta
         }
     }
 
+    /// <summary>Retention would remove each key that is not set for a while, and its total would begin again at zero.</summary>
+    public void RequireCompaction(TableTransaction transaction)
+    {
+        if (table.State.IsCompacted == false)
+        {
+            throw transaction.Fail(new KafkaException(
+                ErrorCode.InvalidConfig,
+                $"A handler sets keys of the table of {table.Topic}, but that topic is not compacted, so its keys would expire. "
+                    + "Set the topic's cleanup.policy to compact, or to compact,delete if keys should expire, and start the service again."));
+        }
+    }
+
     /// <summary>Sends a record of the table's own serializers, and returns its buffer.</summary>
     public void Send(TableTransaction transaction, TKey key, RecordScratch record)
     {
