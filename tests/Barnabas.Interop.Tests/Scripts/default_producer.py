@@ -14,11 +14,14 @@ from kafka import KafkaProducer
 BOOTSTRAP, TOPIC, PARTITIONS = sys.argv[1], sys.argv[2], int(sys.argv[3])
 stop = threading.Event()
 room = threading.Semaphore(100)
+printing = threading.Lock()
 threading.Thread(target=lambda: (sys.stdin.read(), stop.set()), daemon=True).start()
 
 
 def report(number, place):
-    print("A", place.partition, place.offset, number, flush=True)
+    # The sending thread calls this too, if the acknowledgement arrives before the callback is added.
+    with printing:
+        print("A", place.partition, place.offset, number, flush=True)
 
 
 producer = KafkaProducer(bootstrap_servers=BOOTSTRAP.split(","))
