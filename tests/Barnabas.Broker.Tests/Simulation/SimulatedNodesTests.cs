@@ -151,7 +151,7 @@ public sealed class SimulatedNodesTests
     {
         Tier.RequireAll();
         SeedSearch.Find(
-            knownSeed: 8,
+            knownSeed: 14,
             SeedsToHitRace,
             static seed => SimulatedCluster.Run(seed, NodeMistake.AssumesReplicaStays).Failure?.Contains("has no replica of this partition", StringComparison.Ordinal) == true);
     }
