@@ -149,6 +149,7 @@ public sealed class KeyOwnerTests(Cluster cluster) : IAsyncLifetime
     {
         await _totals.SendAsync(0, Enumerable.Repeat("any", 200));
         string[] groups = [_totals.Group, cluster.NewName("group")];
+        TaskCompletionSource[] hasBegun = [new(), new()];
         TaskCompletionSource[] hasWritten = [new(), new()];
         await using var instance = await new Instance(_totals.Kafka, _totals.Group).StartAsync(services =>
         {
@@ -162,6 +163,10 @@ public sealed class KeyOwnerTests(Cluster cluster) : IAsyncLifetime
                         options => options with { GroupId = group, AutoOffsetReset = AutoOffsetReset.Earliest })
                     .Handle(async (_, all, cancellation) =>
                     {
+                        // A service that is still waiting for its table would wait for the other one's open transaction.
+                        hasBegun[index].TrySetResult();
+                        await hasBegun[1 - index].Task.WaitAsync(cancellation);
+
                         var table = all.GetRequiredService<KafkaTable<string, string>>();
                         table.Set($"{index}", $"{Totals.ValueOf(table, $"{index}") + 1}");
                         hasWritten[index].TrySetResult();
