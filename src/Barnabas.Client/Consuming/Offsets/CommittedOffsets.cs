@@ -69,6 +69,8 @@ internal sealed class CommittedOffsets(
                     throw new CommitFailedException(ErrorCode.UnknownMemberId);
                 }
 
+                // Another commit may turn the notes off while this one is in flight.
+                bool mayHaveNotes = !_omitsNotes;
                 OffsetCommitRequest request = Request(offsets, current);
                 long start = options.Time.GetTimestamp();
                 using var answer = await new InlineAwait<BrokerAnswer<OffsetCommitResponse>>(cluster.AskAsync(
@@ -90,7 +92,7 @@ internal sealed class CommittedOffsets(
                     return (ErrorCode.None, true);
                 }
 
-                if (error == ErrorCode.OffsetMetadataTooLarge && NoteOf(refused.Name).Length > 0
+                if (error == ErrorCode.OffsetMetadataTooLarge && mayHaveNotes
                     && offsets.GetValueOrDefault(new TopicPartition(refused.Name, refused.partition.PartitionIndex))?.Metadata is "")
                 {
                     _omitsNotes = true;
