@@ -37,7 +37,7 @@ public sealed class BaseClassTests
 
         var refusal = await Assert.ThrowsAsync<NotSupportedException>(() => producer.SendAsync(new("orders", "key", Order)));
 
-        Assert.Contains("[JsonDerivedType(typeof(Placed))] to OrderEvent", refusal.Message);
+        Assert.Contains("[JsonDerivedType(typeof(Placed), \"Placed\")] to OrderEvent", refusal.Message);
         Assert.Equal(0, (await producer.SendAsync(new("orders", "key", new Paid(2)))).Offset);
     }
 

@@ -149,9 +149,9 @@ internal sealed class PerRecordModel
 
     public void OnDeadLettersWritten(long first, long last) => Offsets(first, last).ToList().ForEach(offset => this[offset].Next = RecordState.Archived);
 
-    public List<(long Offset, sbyte State, short Count)> BeginWrite()
+    public List<(long Offset, sbyte State, short Count)> BeginWrite(bool isSent)
     {
-        _isWriting = true;
+        _isWriting = isSent;
         _records.ForEach(static record => record.IsWriting = record.Next is not null);
         return [.. InFlight.Where(offset => this[offset].IsWriting).Select(offset => (offset, (sbyte)this[offset].Next!, this[offset].Count))];
     }

@@ -166,7 +166,7 @@ public sealed class SharePartitionModelTests
             if (_write is null)
             {
                 _write = _real.NeedsWrite ? _real.BeginWrite(1, 1) : null;
-                var expected = _model.BeginWrite();
+                var expected = _model.BeginWrite(isSent: _write is not null);
                 Assert.Equal(expected, _write is null ? [] : RecordsOf(_write).Zip(expected, WithDetail).ToList());
                 Assert.Equal(expected.Count, _write is null ? 0 : RecordsOf(_write).Count);
                 _accepting = [.. expected.Where(static one => one.State == (sbyte)RecordState.Acknowledged).Select(static one => one.Offset)];
