@@ -92,7 +92,7 @@ internal sealed class CommittedOffsets(
                     return (ErrorCode.None, true);
                 }
 
-                if (error == ErrorCode.OffsetMetadataTooLarge && mayHaveNotes
+                if (error == ErrorCode.OffsetMetadataTooLarge && mayHaveNotes && noteOf(refused.Name).Length > 0
                     && offsets.GetValueOrDefault(new TopicPartition(refused.Name, refused.partition.PartitionIndex))?.Metadata is "")
                 {
                     _omitsNotes = true;
