@@ -25,14 +25,17 @@ internal sealed class Declaration
 /// <summary>A SCRAM user. No record, because its text would show the password. Immutable.</summary>
 /// <param name="password">Null leaves the password alone. A new credential then gets a random one.</param>
 /// <param name="mechanisms">Null means those that the user has, or else SHA-512.</param>
-/// <param name="iterations">Of a credential that is set.</param>
-internal sealed class DeclaredUser(string? password, ScramMechanism[]? mechanisms = null, int iterations = DeclaredUser.MinIterations)
+/// <param name="iterations">Null means those that the user has, or else the fewest.</param>
+internal sealed class DeclaredUser(string? password, ScramMechanism[]? mechanisms = null, int? iterations = null)
 {
     public const int MinIterations = 4096, MaxIterations = 16384;
 
     public string? Password => password;
 
-    public int Iterations => iterations;
+    /// <summary>Whether the file names a password that a dry run could not find.</summary>
+    public bool IsPasswordUnknown { get; init; }
+
+    public int? Iterations => iterations;
 
     public static string NameOf(ScramMechanism mechanism) => mechanism == ScramMechanism.Sha256 ? "SCRAM-SHA-256" : "SCRAM-SHA-512";
 

@@ -49,7 +49,7 @@ internal sealed class ApplyTool : Tool
 
     internal override async Task<int> RunAsync(Invocation run)
     {
-        var files = new ClusterFiles(run.Get(Files));
+        var files = new ClusterFiles(run.Get(Files).Select(ClusterSource.OfFile));
         AdminOptions options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         var logins = new Logins(admin, options, run.Cancellation);

@@ -32,20 +32,23 @@ internal sealed partial class ClusterFiles
     private readonly Dictionary<Subject, string> _places = [];
     private readonly Dictionary<ulong, string> _declared = [];
     private readonly HashSet<AclBinding> _listed = [];
+    private readonly bool _needsSecrets;
 
-    /// <exception cref="ToolException">A file cannot be read, or has a mistake.</exception>
-    public ClusterFiles(IEnumerable<string> paths)
+    /// <param name="sources">The files.</param>
+    /// <param name="needsSecrets">Whether a password that cannot be found is a mistake.</param>
+    /// <exception cref="ToolException">A file has a mistake.</exception>
+    public ClusterFiles(IEnumerable<ClusterSource> sources, bool needsSecrets = true)
     {
-        foreach (string path in paths)
+        _needsSecrets = needsSecrets;
+        foreach (ClusterSource source in sources)
         {
-            Read(path, YamlValue.Parse(path, TextOf(path)));
+            Read(source, YamlValue.Parse(source.Path, source.Text));
         }
     }
 
     public Declaration Declaration { get; } = new();
 
-    /// <summary>The claims of each file, by its owner's name.</summary>
-    public Dictionary<string, (string Path, HashSet<ulong> Claims)> Owners { get; } = [];
+    public List<DeclaredFile> Files { get; } = [];
 
     /// <summary>Of the teams.</summary>
     public HashSet<string> Prefixes { get; } = [];
@@ -58,18 +61,6 @@ internal sealed partial class ClusterFiles
 
     /// <summary>A sentence about a subject, after its file and line if it is declared.</summary>
     public string About(Subject subject, string text) => $"{(_places.TryGetValue(subject, out string? place) ? $"{place}: " : "")}{subject}: {text}";
-
-    private static string TextOf(string path)
-    {
-        try
-        {
-            return TextFile.Read(path);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw new ToolException($"Cannot read {path}: {failure.Message}", failure);
-        }
-    }
 
     private static string NameOf(YamlValue node, string name) => TopicName.Fault(name) is null
         ? name
@@ -97,43 +88,53 @@ internal sealed partial class ClusterFiles
         return text;
     }
 
-    private static DeclaredUser UserOf(YamlValue user) => new(
-        user.Only("password", "mechanisms", "iterations")["password"] is { } password ? SecretOf(password) : null,
-        user["mechanisms"] is { } list ? ChoicesOf(list, [ScramMechanism.Sha256, ScramMechanism.Sha512], DeclaredUser.NameOf) : null,
-        user["iterations"]?.Number(DeclaredUser.MinIterations, DeclaredUser.MaxIterations) ?? DeclaredUser.MinIterations);
+    private static string SettingOf(YamlValue setting) => Checked(setting, text => TopicSettings.ValueOf(setting.Name, text));
 
-    private static string SecretOf(YamlValue password)
+    [GeneratedRegex(@"\A\$\{(env|file|directory):[^}]+\}\z")]
+    private static partial Regex Reference();
+
+    private DeclaredUser UserOf(YamlValue user)
+    {
+        YamlValue? reference = user.Only("password", "mechanisms", "iterations")["password"];
+        string? password = reference is null ? null : SecretOf(reference);
+        return new DeclaredUser(
+            password,
+            user["mechanisms"] is { } list ? ChoicesOf(list, [ScramMechanism.Sha256, ScramMechanism.Sha512], DeclaredUser.NameOf) : null,
+            user["iterations"]?.Number(DeclaredUser.MinIterations, DeclaredUser.MaxIterations))
+        {
+            IsPasswordUnknown = reference is not null && password is null,
+        };
+    }
+
+    /// <summary>Returns null for a secret that is missing and not needed.</summary>
+    private string? SecretOf(YamlValue password)
     {
         if (!Reference().IsMatch(password.Text))
         {
             throw password.Error("A password is a reference, such as \"${env:NAME}\", \"${file:PATH:KEY}\" or \"${directory:PATH:FILE}\".");
         }
 
+        string reason = $"{password.Text} is empty.";
         try
         {
-            return Secrets.Resolve("password", password.Text) is [_, ..] secret ? secret : throw password.Error($"{password.Text} is empty.");
+            if (Secrets.Resolve("password", password.Text) is [_, ..] secret)
+            {
+                return secret;
+            }
         }
         catch (SettingException failure)
         {
-            throw password.Error(failure.Message);
+            reason = failure.Message;
         }
+
+        return _needsSecrets ? throw password.Error(reason) : null;
     }
 
-    private static string SettingOf(YamlValue setting) => Checked(setting, text => TopicSettings.ValueOf(setting.Name, text));
-
-    [GeneratedRegex(@"\A\$\{(env|file|directory):[^}]+\}\z")]
-    private static partial Regex Reference();
-
-    private void Read(string path, YamlValue file)
+    private void Read(ClusterSource source, YamlValue file)
     {
         file.Only("owner", "teams", "users", "topics", "topicRules", "acls", "quotas");
-        string owner = file["owner"] is { } named ? NameOf(named, named.Text) : Uri.EscapeDataString(Path.GetFileNameWithoutExtension(path));
         HashSet<ulong> claims = [];
-        if (!Owners.TryAdd(owner, (path, claims)))
-        {
-            throw file.Error($"{Owners[owner].Path} has the same owner, {owner}. Give each file a line 'owner: NAME' with a name of its own.");
-        }
-
+        Files.Add(new DeclaredFile(source, file["owner"] is { } named ? NameOf(named, named.Text) : null, claims));
         foreach (YamlValue team in file["teams"]?.Entries ?? [])
         {
             if (NameOf(team, team.Name).Contains('.', StringComparison.Ordinal) || !Prefixes.Add(DeclaredTeam.PrefixOf(team.Name)))

@@ -18,14 +18,24 @@ internal sealed class FilePlan
 
     private readonly ClusterFiles _files;
     private readonly Claims _claims;
+    private readonly Dictionary<string, (string Path, HashSet<ulong> Claims)> _owners = [];
     private readonly Dictionary<ulong, string> _others = [];
 
     public FilePlan(ClusterFiles files, ClusterState state, Func<string, ScramMechanism, bool> hasPassword)
     {
         _files = files;
+        foreach (var (source, named, claims) in files.Files)
+        {
+            string owner = named ?? Uri.EscapeDataString(Path.GetFileNameWithoutExtension(source.Path));
+            if (!_owners.TryAdd(owner, (source.Path, claims)))
+            {
+                throw new Running.ToolException($"{source.Path} and {_owners[owner].Path} have the same owner, {owner}. Give each a line 'owner: NAME'.");
+            }
+        }
+
         State = state;
         _claims = new Claims(state);
-        foreach (var (owner, claims) in _claims.ByOwner.Where(one => !files.Owners.ContainsKey(one.Key)))
+        foreach (var (owner, claims) in _claims.ByOwner.Where(one => !_owners.ContainsKey(one.Key)))
         {
             foreach (ulong claim in claims)
             {
@@ -34,7 +44,7 @@ internal sealed class FilePlan
         }
 
         AdoptSpellings();
-        HashSet<ulong> own = [.. files.Owners.Keys.SelectMany(RecordOf)];
+        HashSet<ulong> own = [.. _owners.Keys.SelectMany(RecordOf)];
         Plan = new ClusterPlan(state, files.Declaration, _claims.Select(own.Contains, _others.ContainsKey, files.Prefixes), hasPassword);
     }
 
@@ -44,10 +54,10 @@ internal sealed class FilePlan
 
     /// <summary>Recorded before the changes, so that the next run owns what an interrupted one has made.</summary>
     public Dictionary<string, string?> ClaimsDuring() =>
-        _claims.ChangesFor(_files.Owners.Select(one => (one.Key, one.Value.Claims.Concat(RecordOf(one.Key)))));
+        _claims.ChangesFor(_owners.Select(one => (one.Key, one.Value.Claims.Concat(RecordOf(one.Key)))));
 
     public Dictionary<string, string?> ClaimsAfter() =>
-        _claims.ChangesFor(_files.Owners.Select(static one => (one.Key, one.Value.Claims.AsEnumerable())));
+        _claims.ChangesFor(_owners.Select(static one => (one.Key, one.Value.Claims.AsEnumerable())));
 
     /// <summary>Whether the cluster has these changes of the claims. An interrupted run's last request may have added others.</summary>
     public bool Shows(Dictionary<string, string?> claims) => claims.All(claim => State.Settings.ContainsKey(claim.Key) == (claim.Value is not null));
@@ -58,8 +68,8 @@ internal sealed class FilePlan
     /// <summary>The rights, users, quotas and rules that the files give up, but that stay for the sake of another file.</summary>
     public IEnumerable<string> Kept()
     {
-        HashSet<ulong> dropped = [.. _files.Owners.Keys.SelectMany(RecordOf).Where(_others.ContainsKey)];
-        dropped.ExceptWith(_files.Owners.Values.SelectMany(static file => file.Claims));
+        HashSet<ulong> dropped = [.. _owners.Keys.SelectMany(RecordOf).Where(_others.ContainsKey)];
+        dropped.ExceptWith(_owners.Values.SelectMany(static file => file.Claims));
         return from one in dropped.Count == 0 ? [] : Revocable()
                let claim = Claims.On(one.Subject, one.Key)
                where dropped.Contains(claim)
@@ -71,7 +81,7 @@ internal sealed class FilePlan
     /// replaces all cluster-wide settings.
     /// </summary>
     public IEnumerable<string> Unrecorded() =>
-        from file in _files.Owners
+        from file in _owners
         where RecordOf(file.Key).Count == 0
         where Revocable().Select(static one => Claims.On(one.Subject, one.Key))
             .Any(claim => file.Value.Claims.Contains(claim) && !_others.ContainsKey(claim))
@@ -90,13 +100,13 @@ internal sealed class FilePlan
     /// </summary>
     public IEnumerable<(string Path, string Owner, int Dropped, int Owned)> Shrunken()
     {
-        HashSet<ulong> declared = [.. _files.Owners.Values.SelectMany(static file => file.Claims)];
+        HashSet<ulong> declared = [.. _owners.Values.SelectMany(static file => file.Claims)];
         var teams = (State.Acls ?? []).Select(static acl => acl.ResourceName).Where(static name => name.EndsWith('.')).Distinct().Select(TeamOf);
         var present = Revocable().Concat(teams.Select(static team => (Subject: team, Key: "")))
             .Select(static one => (one.Subject, Claim: Claims.On(one.Subject, one.Key)))
             .Where(one => !_others.ContainsKey(one.Claim))
             .ToList();
-        foreach (var (owner, file) in _files.Owners)
+        foreach (var (owner, file) in _owners)
         {
             HashSet<ulong> record = RecordOf(owner);
             var owned = present.Where(one => record.Contains(one.Claim))
@@ -117,7 +127,7 @@ internal sealed class FilePlan
     /// <summary>The number of ACLs that the plan removes from the teams' prefixes, although no file has declared them.</summary>
     public int CountForeignAcls()
     {
-        HashSet<ulong> own = [.. _files.Owners.Keys.SelectMany(RecordOf)];
+        HashSet<ulong> own = [.. _owners.Keys.SelectMany(RecordOf)];
         return Plan.WithdrawnAcls.Count(acl => !own.Contains(Claims.On(Subject.Acl(acl))));
     }
 

@@ -1,5 +1,4 @@
 using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
@@ -8,12 +7,10 @@ using Barnabas.Metadata.Rules;
 using Barnabas.Operations;
 using Barnabas.Operations.Access;
 using Barnabas.Operations.Declaring;
-using Barnabas.Operations.Settings;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.Running;
-using Barnabas.Tools.Topics;
 
 namespace Barnabas.Tools.Declaring;
 
@@ -26,7 +23,7 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
     public List<string> Mistakes { get; } = [];
 
     /// <summary>What the changes of topics can cost.</summary>
-    public List<(Subject Topic, string Cost)> Losses { get; } = [];
+    public List<TopicLoss> Losses { get; } = [];
 
     /// <param name="changes">The plan's lines.</param>
     /// <param name="caller">The caller's principal; null if it is unknown.</param>
@@ -54,7 +51,7 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
         await ValidateAsync().ConfigureAwait(false);
         if (Mistakes.Count == 0)
         {
-            await FindLossesAsync().ConfigureAwait(false);
+            Losses.AddRange(await new PlanLosses(run, admin, _state, _plan).FindAsync(refused: []).ConfigureAwait(false));
         }
     }
 
@@ -73,10 +70,6 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
         };
         return !Has(AclPermission.Deny, right.Operation) && (Has(AclPermission.Allow, right.Operation) || Has(AclPermission.Allow, implying));
     }
-
-    private static Dictionary<string, string> With(IReadOnlyDictionary<string, string> settings, IEnumerable<KeyValuePair<string, string?>> changes) =>
-        changes.UnionBy(settings.Select(static pair => KeyValuePair.Create(pair.Key, (string?)pair.Value)), static pair => pair.Key)
-            .Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Key, static pair => pair.Value!);
 
     private void Refuse(Subject subject, string reason) => Mistakes.Add(files.About(subject, reason));
 
@@ -189,7 +182,7 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
     /// <summary>Judges by the rules as the plan leaves them, where the cluster cannot.</summary>
     private async Task CheckRulesAsync(bool changesRules)
     {
-        TopicRules rules = TopicRules.In(With(_state.Settings, _plan.Rules));
+        TopicRules rules = TopicRules.In(TopicOutlook.With(_state.Settings, _plan.Rules));
         Array.ForEach(_plan.DeletedTopics, name => Judge(name, rules.CheckDeletion(_state.Topics[name])));
         if (!changesRules)
         {
@@ -198,7 +191,7 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
 
         foreach (string name in _plan.TopicSettings.Select(static topic => topic.Key).Union(_plan.GrownTopics.Select(static topic => topic.Name)))
         {
-            Judge(name, rules.CheckChange(_state.Topics[name], await ShapeAfterAsync(name).ConfigureAwait(false)));
+            Judge(name, rules.CheckChange(_state.Topics[name], await new TopicOutlook(admin, _state, _plan, run.Cancellation).ShapeAfterAsync(name).ConfigureAwait(false)));
         }
 
         // A topic that is only validated shows the brokers' defaults, unless the earlier rules refuse it.
@@ -226,58 +219,5 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, ClusterFiles 
         }
 
         void Judge(string topic, ApiError verdict) => Mistakes.AddRange(verdict.IsFailure ? [files.About(Subject.Topic(topic), $"{verdict.Message}")] : []);
-    }
-
-    /// <summary>A removed setting gets what the topic would inherit, or no value if the cluster does not say.</summary>
-    private async Task<TopicShape> ShapeAfterAsync(string name)
-    {
-        TopicShape before = _state.Topics[name];
-        var changes = _plan.Settings.Changes.GetValueOrDefault(name, []);
-        var resource = ConfigResource.Topic(name);
-        ConfigDescription? described = changes.ContainsValue(null)
-            ? (await admin.DescribeConfigsAsync([resource], new DescribeConfigsOptions { IncludeSynonyms = true }, run.Cancellation).ConfigureAwait(false))[resource].Value
-            : null;
-        return before with
-        {
-            Partitions = files.Declaration.Topics[name].Partitions ?? before.Partitions,
-            Settings = With(before.Settings, changes),
-            Defaults = key => before.Defaults(key) ?? described?.Find(key)?.Synonyms
-                .FirstOrDefault(one => one.Source != ConfigSource.DynamicTopic && one.Name.Split('.')[^1] == key.Split('.')[^1])?.Value,
-        };
-    }
-
-    private async Task FindLossesAsync()
-    {
-        var preview = new RetentionPreview(admin, run.Context.Time, run.Cancellation);
-        foreach (var (name, changes) in _plan.TopicSettings.Where(static topic => Keeping.Keys.Any(topic.Value.ContainsKey)))
-        {
-            TopicShape before = _state.Topics[name];
-            TopicShape after = await ShapeAfterAsync(name).ConfigureAwait(false);
-            Stake stake = await preview.OfAsync(new SettingsChange(ConfigResource.Topic(name), changes)).ConfigureAwait(false);
-            if (stake.KeepsLess)
-            {
-                string records = stake.Records is { } count ? $"about {Wording.Count(count, "record")}" : "an unknown number of records";
-                Losses.Add((Subject.Topic(name), $"keeps less, which can delete {records} now"));
-            }
-            else if ((before.ValueOf(Retention.Policy) == after.ValueOf(Retention.Policy) ? Keeping.LossOf(before, after) : Retention.Policy) is { } key)
-            {
-                Losses.Add((Subject.Topic(name), $"gets another {key}, which decides about its records"));
-            }
-        }
-
-        string[] names = [.. _plan.GrownTopics.Select(static topic => topic.Name), .. _plan.DeletedTopics];
-        foreach (var (name, topic) in (await admin.DescribeTopicsAsync(names, null, run.Cancellation).ConfigureAwait(false)).EnsureSuccess())
-        {
-            long? count = await KnownTopic.CountAsync(run, admin, topic).ConfigureAwait(false);
-            string contents = count is { } known ? Wording.Count(known, "record") : "an unknown number of records";
-            if (_plan.DeletedTopics.Contains(name))
-            {
-                Losses.Add((Subject.Topic(name), $"is deleted with {contents}"));
-            }
-            else if (count != 0)
-            {
-                Losses.Add((Subject.Topic(name), $"sends keys to other partitions than their older records, for good; it has {contents}"));
-            }
-        }
     }
 }

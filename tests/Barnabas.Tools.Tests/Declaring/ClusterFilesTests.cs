@@ -83,6 +83,6 @@ public sealed class ClusterFilesTests : IDisposable
     private ClusterFiles Read(string text, Encoding encoding)
     {
         File.WriteAllText(_home.Combine("kafka.yaml"), text, encoding);
-        return new ClusterFiles([_home.Combine("kafka.yaml")]);
+        return new ClusterFiles([ClusterSource.OfFile(_home.Combine("kafka.yaml"))]);
     }
 }
