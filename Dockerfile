@@ -37,7 +37,7 @@ RUN mkdir -p usr/bin opt/bitnami/kafka/bin opt/bitnami/scripts/kafka \
     && ln -s /etc/kafka/docker/run etc/confluent/docker/run \
     && ln -s /etc/kafka/docker/run opt/bitnami/scripts/kafka/run.sh
 
-# The system's lz4 and zstd cost less than the managed ones. Debian and Ubuntu always have them, because apt needs them.
+# The system's lz4 costs less than the managed one. Debian and Ubuntu always have it, because apt needs it.
 FROM $RUNTIME_IMAGE
 COPY --from=directories /image/ /
 ENV BARNABAS_EFFECTIVE_SETTINGS=/opt/kafka/config/server.properties

@@ -4,7 +4,7 @@ using Barnabas.Protocol.Records;
 namespace Barnabas.Benchmarks;
 
 /// <summary>
-/// Compares the CPU time of the managed lz4 and zstd with that of the system's libraries. The two take turns in one process, so that the load of the machine
+/// Compares the CPU time of the managed lz4 with that of the system's library. The two take turns in one process, so that the load of the machine
 /// affects both alike.
 /// </summary>
 internal static class CodecComparison
@@ -17,7 +17,6 @@ internal static class CodecComparison
         Console.WriteLine("| codec | batch | operation | managed, MB per CPU second | system, MB per CPU second | CPU time, managed to system |");
         Console.WriteLine("|---|---|---|---|---|---|");
         Compare(new Lz4Codec(brokenHeaderChecksum: false, ManagedLz4.Instance), SystemLz4.Instance is { } lz4 ? new Lz4Codec(false, lz4) : null);
-        Compare(new ZstdCodec(ManagedZstd.Instance), SystemZstd.Instance is { } zstd ? new ZstdCodec(zstd) : null);
     }
 
     private static void Compare(ICompressionCodec managed, ICompressionCodec? system)

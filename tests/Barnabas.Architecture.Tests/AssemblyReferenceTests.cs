@@ -35,7 +35,7 @@ public sealed class AssemblyReferenceTests
     /// <summary>The packages that each assembly uses, listed so that a new dependency of our users is a deliberate step. Any assembly may gain one.</summary>
     private static readonly Dictionary<string, string[]> AllowedPackages = new()
     {
-        ["Protocol"] = ["K4os.Compression.LZ4", "Snappier", "System.IO.Hashing", "ZstdSharp"],
+        ["Protocol"] = ["K4os.Compression.LZ4", "Snappier", "System.IO.Hashing"],
         ["Network"] = ["Microsoft.Extensions.Logging.Abstractions"],
         ["Storage"] = ["Microsoft.Extensions.Logging.Abstractions", "System.IO.Hashing"],
         ["ObjectStores"] = ["AWSSDK.Core", "AWSSDK.S3", "Azure.*", "System.ClientModel"],

@@ -69,7 +69,7 @@ is_needed() {
     local users
     has_parts || return 0
     case $1 in
-        liblz4-1 | libzstd1) return 0 ;;
+        liblz4-1) return 0 ;;
         chromium) users='Console.EndToEnd|Site' ;;
         prometheus | oidc-provider) users=Console.EndToEnd ;;
         postgresql | mariadb-server-core) users=Outbox.EndToEnd ;;

@@ -1,7 +1,7 @@
 # Part of test.sh: the programs and libraries that --all needs, by the names of their Debian packages.
 
 system_packages=(
-    kcat python3-kafka python3-confluent-kafka python3-gssapi python3-kazoo openjdk-17-jdk-headless liblz4-1 libzstd1 gcc iproute2 openssl
+    kcat python3-kafka python3-confluent-kafka python3-gssapi python3-kazoo openjdk-17-jdk-headless liblz4-1 gcc iproute2 openssl
     curl chromium prometheus logrotate zsh fish krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit
     postgresql mariadb-server-core original-awk
 )
@@ -20,7 +20,6 @@ is_there() {
         openjdk-17-jdk-headless) command -v java && command -v javac ;;
         # Without -q: grep would stop reading, and ldconfig fail for it.
         liblz4-1) PATH=$PATH:/sbin ldconfig -p | grep 'liblz4\.so\.1' ;;
-        libzstd1) PATH=$PATH:/sbin ldconfig -p | grep 'libzstd\.so\.1' ;;
         bubblewrap) command -v bwrap ;;
         procps) command -v pgrep ;;
         iproute2) command -v ip || [ -x /usr/sbin/ip ] ;;

@@ -20,7 +20,7 @@ public sealed class CodecLoadingTests
         }
 
         Assert.Contains("System.Runtime", context.Requested);
-        Assert.Empty(context.Requested.Intersect(["K4os.Compression.LZ4", "Snappier", "ZstdSharp", "System.IO.Hashing"]));
+        Assert.Empty(context.Requested.Intersect(["K4os.Compression.LZ4", "Snappier", "System.IO.Hashing"]));
     }
 
     private sealed class WatchedContext : AssemblyLoadContext

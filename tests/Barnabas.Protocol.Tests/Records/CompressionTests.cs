@@ -124,6 +124,28 @@ public sealed class CompressionTests
         Assert.Equal([1, 2, 3, 1, 2, 3], Decompress(CompressionCodec.Gzip, [.. member, .. member], 100));
     }
 
+    /// <summary>Java's <c>GZIPInputStream</c> ignores such bytes too.</summary>
+    [Theory]
+    [InlineData("00000000")]
+    [InlineData("1f")]
+    public void Bytes_after_a_gzip_member_that_begin_no_other_are_ignored(string rest) => Assert.Equal(
+        [1, 2, 3], Decompress(CompressionCodec.Gzip, [.. Compress(CompressionCodec.Gzip, [1, 2, 3]), .. Convert.FromHexString(rest)], 100));
+
+    [Fact]
+    public void Zstd_frames_one_behind_the_other_are_read()
+    {
+        byte[] frame = Compress(CompressionCodec.Zstd, [1, 2, 3]);
+        byte[] skippable = [0x50, 0x2A, 0x4D, 0x18, 1, 0, 0, 0, 9];
+        Assert.Equal([1, 2, 3, 1, 2, 3], Decompress(CompressionCodec.Zstd, [.. frame, .. skippable, .. frame], 100));
+    }
+
+    /// <summary>Frames of RFC 8878 with one empty block: one has a window of 256 MiB, and one needs dictionary 7.</summary>
+    [Theory]
+    [InlineData("28b52ffd0090010000")]
+    [InlineData("28b52ffd010007010000")]
+    public void Zstd_frame_that_needs_a_huge_window_or_a_dictionary_is_refused_by_name(string frame) =>
+        Assert.Throws<InvalidRecordsException>(() => Decompress(CompressionCodec.Zstd, Convert.FromHexString(frame), 100));
+
     [Fact]
     public void Lz4_of_format_0_has_the_old_header_checksum_and_both_are_read()
     {

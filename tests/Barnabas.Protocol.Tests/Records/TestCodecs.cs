@@ -30,16 +30,11 @@ internal static class TestCodecs
             ["gzip"] = Compression.For(CompressionCodec.Gzip),
             ["snappy"] = Compression.For(CompressionCodec.Snappy),
             ["managed lz4"] = new Lz4Codec(brokenHeaderChecksum: false, ManagedLz4.Instance),
-            ["managed zstd"] = new ZstdCodec(ManagedZstd.Instance),
+            ["zstd"] = Compression.For(CompressionCodec.Zstd),
         };
         if (SystemLz4.Instance is { } lz4)
         {
             all["system lz4"] = new Lz4Codec(brokenHeaderChecksum: false, lz4);
-        }
-
-        if (SystemZstd.Instance is { } zstd)
-        {
-            all["system zstd"] = new ZstdCodec(zstd);
         }
 
         return all;

@@ -1,9 +1,9 @@
+using System.Buffers;
 using System.IO.Compression;
-using System.Runtime.InteropServices;
 
 namespace Barnabas.Protocol.Records;
 
-/// <summary>Gzip, using the platform's zlib. Stateless and thread-safe.</summary>
+/// <summary>Gzip, using the runtime's zlib. Stateless and thread-safe.</summary>
 internal sealed class GzipCodec : ICompressionCodec
 {
     /// <summary>The zlib level that Kafka's default of -1 stands for.</summary>
@@ -15,71 +15,74 @@ internal sealed class GzipCodec : ICompressionCodec
 
     public CompressionLevels Levels { get; } = new(-1, 9, -1);
 
+    private static ReadOnlySpan<byte> Magic => [0x1F, 0x8B];
+
     public void Compress(ReadOnlySpan<byte> source, int level, PooledBuffer target)
     {
-        var options = new ZLibCompressionOptions { CompressionLevel = level < 0 ? ZlibDefaultLevel : Math.Min(level, Levels.Max) };
-        using var gzip = new GZipStream(new PooledBufferStream(target), options);
-        gzip.Write(source);
-    }
-
-    public unsafe void Decompress(ReadOnlySpan<byte> source, int maxBytes, PooledBuffer target)
-    {
-        if (source.IsEmpty)
+        int quality = level < 0 ? ZlibDefaultLevel : Math.Min(level, Levels.Max);
+        Span<byte> member = target.GetSpan(checked((int)GZipEncoder.GetMaxCompressedLength(source.Length)));
+        if (!GZipEncoder.TryCompress(source, member, out int size, quality))
         {
-            throw Malformed();
+            throw new InvalidOperationException($"gzip failed to compress {source.Length} bytes at level {level}.");
         }
 
+        target.Advance(size);
+    }
+
+    public void Decompress(ReadOnlySpan<byte> source, int maxBytes, PooledBuffer target)
+    {
         long limit = (long)target.Length + maxBytes;
-        fixed (byte* start = source)
+        using var decoder = new GZipDecoder();
+        bool isLast;
+        do
         {
-            // The stream classes only take memory by pointer, so the memory stays pinned as long as they exist.
-            using var compressed = new UnmanagedMemoryStream(start, source.Length);
-            using var gzip = Open(compressed);
-            while (ReadPiece(gzip, target))
+            source = source[ReadPiece(decoder, source, target, out isLast)..];
+            if (target.Length > limit)
             {
-                if (target.Length > limit)
-                {
-                    throw new DecompressionLimitException(maxBytes);
-                }
+                throw new DecompressionLimitException(maxBytes);
             }
         }
+        while (!isLast);
     }
 
-    private static GZipStream Open(Stream source) => new(new GzipInput(source), CompressionMode.Decompress);
-
-    /// <summary>Returns false at the end of the stream.</summary>
-    private static bool ReadPiece(GZipStream gzip, PooledBuffer target)
+    /// <summary>
+    /// Appends a piece, and returns how many bytes were consumed. Another member may follow the end of a member. Any
+    /// other bytes there are ignored, as in Java.
+    /// </summary>
+    private static int ReadPiece(GZipDecoder decoder, ReadOnlySpan<byte> source, PooledBuffer target, out bool isLast)
     {
-        try
+        OperationStatus status = decoder.Decompress(source, target.GetSpan(ChunkSize), out int consumed, out int written);
+        bool endsMember = status == OperationStatus.Done;
+        bool isStuck = !endsMember && consumed == 0 && written == 0;
+        if (status == OperationStatus.InvalidData || isStuck)
         {
-            int read = gzip.Read(target.GetSpan(ChunkSize));
-            target.Advance(read);
-            return read > 0;
+            throw new InvalidRecordsException("The gzip stream is malformed or truncated.");
         }
-        catch (InvalidDataException e)
+
+        target.Advance(written);
+        isLast = endsMember && !source[consumed..].StartsWith(Magic);
+        if (endsMember && !isLast)
         {
-            throw Malformed(e);
+            decoder.Reset();
         }
+
+        return consumed;
     }
 
-    private static InvalidRecordsException Malformed(Exception? reason = null) =>
-        new("The gzip stream is malformed or truncated.", innerException: reason);
-
-    public sealed class Pieces : PieceDecoder
+    public sealed class Pieces(ReadOnlyMemory<byte> source) : PieceDecoder
     {
-        private readonly GZipStream _gzip;
+        private readonly GZipDecoder _decoder = new();
+        private ReadOnlyMemory<byte> _rest = source;
 
-        public Pieces(ReadOnlyMemory<byte> source)
+        public override bool Read(PooledBuffer target)
         {
-            ArraySegment<byte> bytes = MemoryMarshal.TryGetArray(source, out ArraySegment<byte> array) ? array : source.ToArray();
-            _gzip = GzipCodec.Open(new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count));
+            _rest = _rest[ReadPiece(_decoder, _rest.Span, target, out bool isLast)..];
+            return !isLast;
         }
-
-        public override bool Read(PooledBuffer target) => ReadPiece(_gzip, target);
 
         public override void Dispose()
         {
-            _gzip.Dispose();
+            _decoder.Dispose();
             base.Dispose();
         }
     }
