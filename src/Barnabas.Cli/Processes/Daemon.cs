@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using Barnabas.Tools.Running;
+using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Cli.Processes;
 
@@ -15,7 +16,7 @@ internal sealed class Daemon : IDisposable
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
 
-    private readonly Process? _process;
+    private readonly Process _process;
     private readonly string _log;
     private readonly List<string> _lines = [];
     private long _position;
@@ -30,17 +31,7 @@ internal sealed class Daemon : IDisposable
             _position = file.Length;
         }
 
-        string[] command = [.. Executable(), .. arguments];
-        if (OperatingSystem.IsWindows())
-        {
-            Id = Win32.Start(command, log);
-            _process = Open(Id);
-        }
-        else
-        {
-            _process = Posix.Start(command, log);
-            Id = _process.Id;
-        }
+        _process = StartProcess([.. Executable(), .. arguments], log);
     }
 
     /// <summary>The option that asks for a daemon, and its spelling in Apache Kafka's scripts.</summary>
@@ -55,7 +46,7 @@ internal sealed class Daemon : IDisposable
     /// <summary>The file that gets this process's output, if it is a daemon or a service.</summary>
     public static string? OwnLog { get; private set; }
 
-    public int Id { get; }
+    public int Id => _process.Id;
 
     /// <summary>The daemon's output so far, without log entries, which begin with a timestamp in brackets.</summary>
     public IReadOnlyList<string> Lines => _lines;
@@ -93,10 +84,6 @@ internal sealed class Daemon : IDisposable
         {
             Win32.WriteOutputTo(log);
         }
-        else
-        {
-            Posix.LeaveTerminal();
-        }
     }
 
     /// <summary>Waits until the server is ready for clients or has exited. Neither the timeout nor the cancellation stops it.</summary>
@@ -105,7 +92,7 @@ internal sealed class Daemon : IDisposable
         long began = time.GetTimestamp();
         while (true)
         {
-            bool hasExited = _process?.HasExited ?? true;
+            bool hasExited = _process.HasExited;
             ReadNewLines();
             if (hasExited)
             {
@@ -126,7 +113,7 @@ internal sealed class Daemon : IDisposable
         }
     }
 
-    public void Dispose() => _process?.Dispose();
+    public void Dispose() => _process.Dispose();
 
     /// <summary>This executable, or the runtime and the assembly if it was started that way.</summary>
     private static string[] Executable()
@@ -137,17 +124,34 @@ internal sealed class Daemon : IDisposable
             : [Environment.ProcessPath!];
     }
 
-    private static Process? Open(int id)
+    /// <summary>
+    /// Starts a process that outlives this terminal. The process inherits no handle, because whoever reads this process's
+    /// pipes would otherwise wait until the daemon exits.
+    /// </summary>
+    private static Process StartProcess(string[] command, string log)
     {
-        try
+        string[] line = OperatingSystem.IsWindows() ? command : Posix.Appending(command, log);
+        using SafeFileHandle nothing = File.OpenNullHandle();
+        var start = new ProcessStartInfo(line[0], line[1..])
         {
-            return Process.GetProcessById(id);
-        }
-        catch (ArgumentException)
+            Environment = { [LogVariable] = log },
+            InheritedHandles = [],
+            StandardInputHandle = nothing,
+            StandardOutputHandle = nothing,
+            StandardErrorHandle = nothing,
+        };
+        if (OperatingSystem.IsWindows())
         {
-            // It has exited already.
-            return null;
+            // The daemon gets a hidden console, because without a console it would not hear of the system's shutdown.
+            start.CreateNoWindow = true;
+            start.CreateNewProcessGroup = true;
         }
+        else
+        {
+            start.StartDetached = true;
+        }
+
+        return Process.Start(start)!;
     }
 
     private void ReadNewLines()

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace Barnabas.Cli.Processes;
@@ -6,28 +5,20 @@ namespace Barnabas.Cli.Processes;
 /// <summary>What .NET lacks for servers on Linux and macOS. Stateless.</summary>
 internal static partial class Posix
 {
-    private const int SigTerm = 15;
     private const int Search = 1;
     private const int ReadAndWrite = 6;
     private const int OpenFilesOnLinux = 7;
     private const int OpenFilesOnMac = 8;
     private const nuint MostOpenFilesOnMac = 10_240;
 
-    /// <summary>.NET cannot redirect a child's output to a file. The shell becomes the command, which keeps its process id.</summary>
-    private const string Redirect = """trap '' HUP; log=$1; shift; exec "$@" </dev/null >>"$log" 2>&1""";
+    /// <summary>.NET cannot open a file so that every write appends. The shell becomes the command, which keeps its process id.</summary>
+    private const string Redirect = """trap '' HUP; log=$1; shift; exec "$@" >>"$log" 2>&1""";
 
     /// <summary>The id of the user that this process runs as.</summary>
     public static uint User => GetUser();
 
-    /// <summary>Starts a command that appends its output to a file.</summary>
-    public static Process Start(IEnumerable<string> command, string log) =>
-        Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Redirect, "sh", log, .. command]) { Environment = { [Daemon.LogVariable] = log } })!;
-
-    /// <summary>Leaves the terminal's session, so that Ctrl-C there does not reach this process. Only the leader of a process group cannot.</summary>
-    public static void LeaveTerminal() => _ = SetSid();
-
-    /// <summary>Sends SIGTERM. Returns the reason if that fails.</summary>
-    public static string? Terminate(int id) => Kill(id, SigTerm) == 0 ? null : Marshal.GetLastPInvokeErrorMessage();
+    /// <summary>A command line that runs a command, and appends its output to a file.</summary>
+    public static string[] Appending(string[] command, string log) => ["/bin/sh", "-c", Redirect, "sh", log, .. command];
 
     /// <summary>Raises the soft limit to the hard one, as the runtime does by itself unless the executable is native.</summary>
     public static void RaiseOpenFileLimit()
@@ -96,12 +87,6 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "umask")]
     private static partial uint SetUmask(uint mask);
-
-    [LibraryImport("libc", EntryPoint = "setsid")]
-    private static partial int SetSid();
-
-    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
-    private static partial int Kill(int id, int signal);
 
     private readonly record struct Limit(nuint Soft, nuint Hard);
 }

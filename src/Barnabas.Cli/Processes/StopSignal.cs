@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Barnabas.Tools.Running;
 
 namespace Barnabas.Cli.Processes;
@@ -71,7 +72,13 @@ internal static class StopSignal
 
                     return null;
                 case Terminate:
-                    return Posix.Terminate(server.Id);
+                    using (var process = Process.GetProcessById(server.Id))
+                    {
+                        // False means that the server has exited.
+                        _ = process.Signal(PosixSignal.SIGTERM);
+                    }
+
+                    return null;
                 default:
                     return OperatingSystem.IsWindows() ? $"Windows has no signal {signal}; use {Terminate} or {Kill}." : SendByShell(server.Id, signal);
             }
@@ -86,9 +93,7 @@ internal static class StopSignal
     private static string? SendByShell(int id, string signal)
     {
         string[] arguments = ["-c", "kill -s \"${1#SIG}\" \"$2\"", "sh", signal, id.ToString(CultureInfo.InvariantCulture)];
-        using var kill = Process.Start(new ProcessStartInfo("/bin/sh", arguments) { RedirectStandardError = true })!;
-        string complaint = kill.StandardError.ReadToEnd();
-        kill.WaitForExit();
-        return kill.ExitCode == 0 ? null : complaint.Trim();
+        ProcessTextOutput kill = Process.RunAndCaptureText("/bin/sh", arguments);
+        return kill.ExitStatus.ExitCode == 0 ? null : kill.StandardError.Trim();
     }
 }

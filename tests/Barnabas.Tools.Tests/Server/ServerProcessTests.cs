@@ -53,12 +53,4 @@ public sealed class ServerProcessTests : IDisposable
         registry.Unregister();
         Assert.Empty(Directory.GetFiles(_directory));
     }
-
-    /// <summary>The cases of Microsoft's "Parsing C command-line arguments".</summary>
-    [Theory]
-    [InlineData(@"a\\\b c", @"""a\\\b c""")]
-    [InlineData(@"a\""b", @"""a\\\""b""")]
-    [InlineData(@"C:\my data\", @"""C:\my data\\""")]
-    [InlineData("", @"""""")]
-    public void Argument_of_a_daemon_is_quoted_for_Windows(string argument, string quoted) => Assert.Equal(quoted, Win32.Quote(argument));
 }
