@@ -5,6 +5,7 @@ using Barnabas.Broker;
 using Barnabas.Broker.Auditing;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Security;
+using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Rest;
@@ -132,8 +133,13 @@ internal sealed partial class SessionTable : IAsyncDisposable
         || session.IsRevoked?.Invoke() == true;
 
     /// <summary>Compares the keys, as the brokers do for their connections. A new password always has a new salt.</summary>
-    private Func<bool>? RevocationOf(string user, SaslOptions login)
+    private Func<bool>? RevocationOf(string user, SaslOptions login, ConsoleListener listener)
     {
+        if (login.Mechanism == SaslMechanisms.Plain)
+        {
+            return _node()?.Sasl.PlainUsersOf(listener.ListenerName)?.RevocationOf(user);
+        }
+
         sbyte mechanism = (sbyte)ScramNames.Parse(login.Mechanism);
         ReadOnlyMemory<byte>? KeyNow() => _node()?.Image.Scram.Credentials.TryGetValue((user, mechanism), out var found) == true
             ? found.StoredKey
@@ -206,7 +212,7 @@ internal sealed partial class SessionTable : IAsyncDisposable
                 try
                 {
                     await session.Brokers.ConnectAsync();
-                    session.IsRevoked = RevocationOf(credentials.User, login);
+                    session.IsRevoked = RevocationOf(credentials.User, login, listener);
                     AuditLogin(browser, credentials.User, "Password");
                     return session;
                 }

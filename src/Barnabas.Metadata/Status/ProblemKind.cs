@@ -33,6 +33,7 @@ internal sealed record ProblemKind(string Code, bool IsCritical)
     public static readonly ProblemKind NodeUnreachable = Warning("node-unreachable", blocksRestarts: true);
     public static readonly ProblemKind LeaderUnreachable = Warning("leader-unreachable", blocksRestarts: true);
     public static readonly ProblemKind BrokerSick = Warning("broker-sick", blocksRestarts: true);
+    public static readonly ProblemKind NodeLoginInvalid = Warning("node-login-invalid", blocksRestarts: true);
     public static readonly ProblemKind VoterLagging = Warning("voter-lagging", blocksRestarts: true);
     public static readonly ProblemKind VotersMissing = Warning("voters-missing", blocksRestarts: true);
     public static readonly ProblemKind ReplicaDamaged = Warning("replica-damaged", blocksRestarts: true);

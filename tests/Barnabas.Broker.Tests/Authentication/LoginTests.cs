@@ -110,15 +110,9 @@ public sealed class LoginTests : IAsyncDisposable
     public async Task Users_that_are_changed_dynamically_count_at_once_and_after_a_restart()
     {
         await _node.StartAsync();
-        await using AdminClient admin = new(new() { BootstrapServers = _node.OpenAddress });
-        async Task SetAsync(string entry) => (await admin.IncrementalAlterConfigsAsync(
-            new Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>>
-            {
-                [ConfigResource.Broker(1)] = [ConfigAlteration.Set(PlainKey, entry)],
-            })).EnsureSuccess();
 
-        Assert.Contains("semicolon", (await Assert.ThrowsAsync<KafkaException>(() => SetAsync($"{PlainModule} required user_erin={Password}"))).Message);
-        await SetAsync($"{PlainModule} required user_erin={Password};");
+        Assert.Contains("semicolon", (await Assert.ThrowsAsync<KafkaException>(() => SetPlainEntryAsync($"{PlainModule} required user_erin={Password}"))).Message);
+        await SetPlainEntryAsync($"{PlainModule} required user_erin={Password};");
         await _node.RefusalAsync(Alice);
         await _node.Broker.StopAsync();
         await _node.StartAsync();
@@ -154,6 +148,23 @@ public sealed class LoginTests : IAsyncDisposable
 
         await Assert.ThrowsAsync<KafkaAuthenticationException>(() => carol.ListTopicsAsync());
         Assert.DoesNotContain("connections of User:dave", _node.Log);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData($"user_bob=new-{Password}")]
+    public async Task A_PLAIN_user_who_is_removed_or_gets_another_password_loses_the_sessions(string entryOfBob)
+    {
+        await _node.StartAsync();
+        await using AdminClient alice = _node.Admin(Alice);
+        await using AdminClient bob = _node.Admin(SaslOptions.Plain("bob", Password));
+        await Task.WhenAll(alice.ListTopicsAsync(), bob.ListTopicsAsync());
+
+        await SetPlainEntryAsync($"{PlainModule} required user_alice={Password} {entryOfBob};");
+        await UntilClosedAsync("bob");
+
+        await Assert.ThrowsAsync<KafkaAuthenticationException>(() => bob.ListTopicsAsync());
+        Assert.DoesNotContain("connections of User:alice", _node.Log);
     }
 
     [Fact]
@@ -371,6 +382,16 @@ public sealed class LoginTests : IAsyncDisposable
 
     private Task UntilClosedAsync(string user) =>
         Wait.UntilAsync(() => Task.FromResult(_node.Log.Contains($"connections of User:{user}, whose credential has been deleted or changed")));
+
+    private async Task SetPlainEntryAsync(string entry)
+    {
+        await using AdminClient admin = new(new() { BootstrapServers = _node.OpenAddress });
+        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> change = new()
+        {
+            [ConfigResource.Broker(1)] = [ConfigAlteration.Set(PlainKey, entry)],
+        };
+        (await admin.IncrementalAlterConfigsAsync(change)).EnsureSuccess();
+    }
 
     private async Task AlterAsync(ScramAlteration alteration)
     {

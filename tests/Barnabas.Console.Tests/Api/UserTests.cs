@@ -1,5 +1,6 @@
 using System.Net;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Network.Serving;
 using Barnabas.Testing;
@@ -25,6 +26,26 @@ public sealed class UserTests
         await AlterAsync(site, ScramAlteration.Delete(Operator.Name, ScramMechanism.Sha512));
         await site.UntilAsync("GET session", static session => (bool)session["needsLogin"]!);
         await AlterAsync(site, ScramAlteration.Upsert(Operator.Name, ScramMechanism.Sha512, Operator.Password));
+
+        Assert.Contains("your user was removed", $"{await site.CallAsync("DELETE topic?topic=orders", null, HttpStatusCode.Unauthorized)}");
+    }
+
+    [Fact]
+    public async Task A_PLAIN_user_who_is_removed_from_the_listener_can_do_nothing_more()
+    {
+        Dictionary<string, string> settings = new() { ["sasl.enabled.mechanisms"] = "PLAIN" };
+        await using var site = await Site.StartAsync(Secure with { Configuration = settings });
+        await site.CallAsync("POST session", new { user = Operator.Name, password = Operator.Password });
+        await site.CallAsync("POST topic?topic=orders", new { });
+
+        const string Key = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
+        string entry = site.Cluster.Broker.Monitor.Configuration.TextOf(Key)!.Replace($"user_{Operator.Name}=", "user_other=");
+        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> change = new()
+        {
+            [ConfigResource.Broker(1)] = [ConfigAlteration.Set(Key, entry)],
+        };
+        (await site.Cluster.Admin.IncrementalAlterConfigsAsync(change)).EnsureSuccess();
+        await site.UntilAsync("GET session", static session => (bool)session["needsLogin"]!);
 
         Assert.Contains("your user was removed", $"{await site.CallAsync("DELETE topic?topic=orders", null, HttpStatusCode.Unauthorized)}");
     }

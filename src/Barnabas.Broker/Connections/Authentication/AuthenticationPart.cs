@@ -10,8 +10,14 @@ namespace Barnabas.Broker.Authentication;
 internal sealed class AuthenticationPart : BackgroundPart
 {
     public AuthenticationPart(NodeContext node, Func<MetadataImage> image)
-        : base(node.NewTasks(node.Logging.CreateLogger<BrokerSasl>())) =>
+        : base(node.NewTasks(node.Logging.CreateLogger<BrokerSasl>()))
+    {
         Sasl = new(node.Options, node.Current, Tasks) { Image = image, Audit = node.Audit };
+        if (NodeLoginCheck.Of(node.Options, image) is { } login)
+        {
+            node.Checks.AddInstant("its login", login.Run);
+        }
+    }
 
     public BrokerSasl Sasl { get; }
 

@@ -6,6 +6,7 @@ using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
+using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
 using Barnabas.Network.Serving;
 using Microsoft.Extensions.Logging;
@@ -27,7 +28,7 @@ internal sealed class BrokerSasl : IDisposable
     {
         _options = options;
         _logger = options.Logging.CreateLogger<BrokerSasl>();
-        _catalog = new(options, () => Image(), _logger, tasks);
+        _catalog = new(options, () => Image(), _logger, tasks) { PlainUsersOf = PlainUsersOf };
         foreach (string key in NonAsciiSettings.KeysOf(options.Configuration))
         {
             AuthenticationLog.NotAscii(_logger, key);
@@ -57,6 +58,10 @@ internal sealed class BrokerSasl : IDisposable
 
     /// <summary>Returns null if the node has no such listener with SASL.</summary>
     public SaslListener? Find(string name) => _listeners.GetValueOrDefault(name);
+
+    /// <summary>Returns null if the node has no such listener with PLAIN.</summary>
+    public PlainUsers? PlainUsersOf(string listener) =>
+        Find(listener)?.Mechanisms.FirstOrDefault(static offered => offered.Name == SaslMechanisms.Plain)?.Begin() as PlainUsers;
 
     /// <summary>Says why the SASL settings in a configuration cannot be used; null if they can.</summary>
     public string? ErrorOf(BrokerConfiguration changed) => Read(changed, isTrial: true);

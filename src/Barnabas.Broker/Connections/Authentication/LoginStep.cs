@@ -11,7 +11,7 @@ internal abstract record LoginStep
     /// <summary>The client is authenticated as <paramref name="Principal"/>, until its credential expires, if ever.</summary>
     public sealed record Accepted(byte[] Reply, KafkaPrincipal Principal, DateTimeOffset? ExpiresAt = null) : LoginStep
     {
-        /// <summary>Says whether the credential has been deleted or changed since. Null if the metadata does not hold the credential.</summary>
+        /// <summary>Says whether the credential has been deleted or changed since. Null if the node cannot know that.</summary>
         public Func<bool>? IsRevoked { get; init; }
     }
 

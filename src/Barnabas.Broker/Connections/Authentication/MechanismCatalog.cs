@@ -27,6 +27,9 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
     private string? _keytab;
     private Action<Action>? _kerberosPool;
 
+    /// <summary>Returns the PLAIN users that the listener with this name has now.</summary>
+    public required Func<string, PlainUsers?> PlainUsersOf { private get; init; }
+
     /// <exception cref="SettingException">The listener's settings for the mechanism cannot be used.</exception>
     public OfferedMechanism Offer(ListenerSasl listener, string mechanism)
     {
@@ -57,9 +60,16 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
             _lasting.GetValueOrDefault((listener.Name, mechanism)) ?? (_lasting[(listener.Name, mechanism)] = offer(listener, settings));
     }
 
-    private static Func<ILoginExchange> OfferPlain(ListenerSasl listener, SaslSettings settings)
+    private static string? NodeUserOf(ListenerSasl listener, SaslSettings settings) =>
+        listener.IsBetweenNodes ? settings.Jaas["username"] : null;
+
+    private Func<ILoginExchange> OfferPlain(ListenerSasl listener, SaslSettings settings)
     {
-        PlainUsers users = new(listener.AllJaas(settings.Mechanism), settings.Jaas.Source);
+        PlainUsers users = new(listener.AllJaas(settings.Mechanism), settings.Jaas.Source)
+        {
+            Current = () => PlainUsersOf(listener.Name),
+            NodeUser = NodeUserOf(listener, settings),
+        };
         return () => users;
     }
 
@@ -68,7 +78,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
         ScramAccounts accounts = new(ScramHash.Of(settings.Mechanism), image, options.Time)
         {
             Tokens = options.Configuration.TokenSettings,
-            NodeUser = listener.IsBetweenNodes ? settings.Jaas["username"] : null,
+            NodeUser = NodeUserOf(listener, settings),
             Own = listener.IsOfControllers && (settings.Jaas["username"], settings.Jaas["password"]) is ({ } user, { Length: > 0 } password) ? (user, password) : null,
         };
         return () => new ScramExchange(accounts, ScramHash.NewNonce());

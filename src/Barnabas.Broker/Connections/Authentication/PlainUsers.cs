@@ -29,6 +29,23 @@ internal sealed class PlainUsers : ILoginExchange
         }
     }
 
+    /// <summary>Returns the users that the listener has now; null if it no longer offers PLAIN.</summary>
+    public required Func<PlainUsers?> Current { private get; init; }
+
+    /// <inheritdoc cref="Scram.ScramAccounts.NodeUser"/>
+    public string? NodeUser { private get; init; }
+
+    /// <summary>Returns a test of whether the listener has since removed the user or changed the password.</summary>
+    public Func<bool>? RevocationOf(string user)
+    {
+        if (user == NodeUser || !_hashes.TryGetValue(user, out byte[]? hash))
+        {
+            return null;
+        }
+
+        return () => Current()?._hashes.GetValueOrDefault(user) is not { } now || !now.SequenceEqual(hash);
+    }
+
     public ValueTask<LoginStep> AnswerAsync(byte[] message) => new(Encoding.UTF8.GetString(message).Split('\0', 4) switch
     {
         [_, "", _] => LoginStep.Refused.Openly("username not specified"),
@@ -42,6 +59,6 @@ internal sealed class PlainUsers : ILoginExchange
 
     // An unknown name is not logged, because it may be a password that was typed into the wrong field.
     private LoginStep Check(string user, string password) => CryptographicOperations.FixedTimeEquals(Hash(password), _hashes.GetValueOrDefault(user, _nobody))
-        ? new LoginStep.Accepted([], KafkaPrincipal.User(user))
+        ? new LoginStep.Accepted([], KafkaPrincipal.User(user)) { IsRevoked = RevocationOf(user) }
         : new LoginStep.Refused("Authentication failed: Invalid username or password", _hashes.ContainsKey(user) ? $"wrong password of {user}" : $"the user is not in {_source}");
 }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Broker.Listeners;
 
 /// <summary>
-/// Closes the connections whose SCRAM credential or delegation token has been deleted or changed. It visits the connections
+/// Closes the connections whose password or delegation token has been deleted or changed. It visits the connections
 /// only after such a change, so requests pay nothing.
 /// </summary>
 internal sealed partial class RevokedSessions(NodeContext node, params ListenersPart[] listeners)
@@ -29,7 +29,10 @@ internal sealed partial class RevokedSessions(NodeContext node, params Listeners
     {
         bool isSame = ReferenceEquals(change.Image.Scram, _seen.Scram) && ReferenceEquals(change.Image.DelegationTokens, _seen.DelegationTokens);
         _seen = change.Image;
-        if (!isSame && Interlocked.Increment(ref _changes) == 1)
+
+        // The users of PLAIN are in the brokers' settings, which the listeners have read before this part hears of the change.
+        bool changesListeners = change.Delta.Configurations?.ReconfiguresBrokers == true;
+        if ((!isSame || changesListeners) && Interlocked.Increment(ref _changes) == 1)
         {
             Tasks.Threads.Post(SweepUntilCurrent);
         }
