@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Declaring;
 
 namespace Barnabas.Cli.Kubernetes;
@@ -12,31 +13,26 @@ internal static class RolloutRetention
     /// <summary>Equals no pod's default policy, so that every pod waits.</summary>
     public const string MixedPolicies = "mixed";
 
-    private const string Policy = "cleanup.policy";
-    private const string RetentionMs = "retention.ms";
-    private const string RetentionBytes = "retention.bytes";
-    private const string MinCompactionLag = "min.compaction.lag.ms";
     private const string MaxCompactionLag = "max.compaction.lag.ms";
     private const string Unlimited = "-1";
     private const long DefaultRetentionHours = 168;
 
-    /// <summary>The topic settings that decide which records are deleted, each with the broker setting that it inherits.</summary>
-    private static readonly Dictionary<string, string> BrokerKeys = new()
-    {
-        [Policy] = "log.cleanup.policy",
-        [RetentionMs] = "log.retention.ms",
-        [RetentionBytes] = "log.retention.bytes",
-        ["delete.retention.ms"] = "log.cleaner.delete.retention.ms",
-        [MinCompactionLag] = "log.cleaner.min.compaction.lag.ms",
-        [MaxCompactionLag] = "log.cleaner.max.compaction.lag.ms",
-    };
+    /// <summary>
+    /// The topic settings that decide which records are deleted, each with the broker setting that it inherits. The maximum lag is
+    /// among them because it must never be below the minimum.
+    /// </summary>
+    private static readonly Dictionary<string, string> BrokerKeys = Retention.Keys
+        .Where(static key => Retention.BrokerKeyOf(key) is not null)
+        .Select(static key => KeyValuePair.Create(key, Retention.BrokerKeyOf(key)!))
+        .Append(KeyValuePair.Create(MaxCompactionLag, "log.cleaner.max.compaction.lag.ms"))
+        .ToDictionary();
 
     public static bool DecidesDeletion(string key) => BrokerKeys.ContainsKey(key) || BrokerKeys.ContainsValue(key);
 
     public static string DefaultPolicyOf(Release release) =>
-        Release.AsText(release.Config).GetValueOrDefault(BrokerKeys[Policy], "delete");
+        Release.AsText(release.Config).GetValueOrDefault(BrokerKeys[Retention.Policy], "delete");
 
-    public static bool InheritsPolicy(IReadOnlyDictionary<string, string> topicSettings) => !topicSettings.ContainsKey(Policy);
+    public static bool InheritsPolicy(IReadOnlyDictionary<string, string> topicSettings) => !topicSettings.ContainsKey(Retention.Policy);
 
     /// <summary>
     /// The <see cref="AppliedDeclarations.DefaultPolicy"/> until a release has replaced all settings and pods. A value that
@@ -46,7 +42,7 @@ internal static class RolloutRetention
         before is null || before == DefaultPolicyOf(release) ? DefaultPolicyOf(release) : MixedPolicies;
 
     /// <summary>Whether a new default may take effect on pods that still have the other old defaults.</summary>
-    public static bool MayApplyEarly(string brokerKey) => brokerKey != BrokerKeys[Policy];
+    public static bool MayApplyEarly(string brokerKey) => brokerKey != BrokerKeys[Retention.Policy];
 
     /// <summary>The settings that stand in for those of <paramref name="plan"/> until every pod has restarted.</summary>
     /// <param name="plan">The release's final settings.</param>
@@ -64,18 +60,18 @@ internal static class RolloutRetention
             }
 
             // One release's minimum may exceed the other's maximum, which the cluster would refuse.
-            if (brokerKey == BrokerKeys[MinCompactionLag] || brokerKey == BrokerKeys[MaxCompactionLag])
+            if (brokerKey == BrokerKeys[Retention.CompactionLag] || brokerKey == BrokerKeys[MaxCompactionLag])
             {
                 yield return (setting.Subject, setting.Subject == SettingsPlan.Cluster ? BrokerKeys[MaxCompactionLag] : MaxCompactionLag, $"{long.MaxValue}");
             }
         }
 
         // A retention or compaction lag that has no effect under one release's policy must not meet the other release's policy.
-        foreach (string topic in plan.Changes.Where(static change => change.Value.ContainsKey(Policy)).Select(static change => change.Key))
+        foreach (string topic in plan.Changes.Where(static change => change.Value.ContainsKey(Retention.Policy)).Select(static change => change.Key))
         {
-            yield return (topic, RetentionMs, Unlimited);
-            yield return (topic, RetentionBytes, Unlimited);
-            yield return (topic, MinCompactionLag, $"{long.MaxValue}");
+            yield return (topic, Retention.Time, Unlimited);
+            yield return (topic, Retention.Size, Unlimited);
+            yield return (topic, Retention.CompactionLag, $"{long.MaxValue}");
             yield return (topic, MaxCompactionLag, $"{long.MaxValue}");
         }
     }
@@ -92,14 +88,14 @@ internal static class RolloutRetention
 
     private static long? DefaultOf(string brokerKey, Dictionary<string, string> config)
     {
-        if (brokerKey == BrokerKeys[RetentionMs])
+        if (brokerKey == BrokerKeys[Retention.Time])
         {
             return Read(brokerKey)
                 ?? Read("log.retention.minutes") * TimeSpan.MillisecondsPerMinute
                 ?? (Read("log.retention.hours") ?? DefaultRetentionHours) * TimeSpan.MillisecondsPerHour;
         }
 
-        return brokerKey == BrokerKeys[RetentionBytes] ? Read(brokerKey) ?? -1 : Read(brokerKey);
+        return brokerKey == BrokerKeys[Retention.Size] ? Read(brokerKey) ?? -1 : Read(brokerKey);
 
         long? Read(string key) => NumberOf(config.GetValueOrDefault(key));
     }

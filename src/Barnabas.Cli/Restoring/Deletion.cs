@@ -1,6 +1,6 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Cli.Restoring.Backups;
-using Barnabas.Operations.Settings;
+using Barnabas.Metadata.Rules;
 
 namespace Barnabas.Cli.Restoring;
 

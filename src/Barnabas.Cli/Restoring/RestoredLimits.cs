@@ -1,7 +1,7 @@
 using Barnabas.Broker.Backups;
 using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client.Administration.Configs;
-using Barnabas.Operations.Settings;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Cli.Restoring;

@@ -9,7 +9,7 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Copying;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Control.Topics;
-using Barnabas.Operations.Settings;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.OwnMessages;

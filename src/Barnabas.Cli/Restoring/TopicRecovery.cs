@@ -2,7 +2,7 @@ using System.CommandLine;
 using Barnabas.Cli.Restoring.Backups;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Copying;
-using Barnabas.Operations.Settings;
+using Barnabas.Metadata.Rules;
 using Barnabas.Storage.Tiering.Stores;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;

@@ -6,7 +6,7 @@ using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Errors;
-using Barnabas.Operations.Settings;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;

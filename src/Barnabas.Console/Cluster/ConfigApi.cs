@@ -4,7 +4,6 @@ using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Plans;
 using Barnabas.Operations.Settings;
-using Barnabas.Protocol.Diagnostics;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
 using ConfigTable = Barnabas.Broker.Configuration.ConfigTable;
@@ -90,29 +89,23 @@ internal static class ConfigApi
 
     private static async Task<Plan> PlanAsync(ApiCall call, ConfigResource resource, TimeProvider time)
     {
-        Stake stake = await new RetentionPreview(call.Admin, time, call.Aborted).OfAsync(await ReadAsync(call, resource));
-        if (!stake.KeepsLess)
-        {
-            return Plan.Harmless;
-        }
+        Plan plan = await (await UpdateOfAsync(call, resource, time)).PlanAsync(call.Shown);
 
-        bool isTopic = resource.Type == ConfigResourceType.Topic;
-        var stakes = Stakes.OfGrowing("records", stake.Records, call.Shown);
-        stakes["topics"] = Math.Max(stake.Topics, 1);
-        string where = isTopic ? "" : $" in {Wording.Count(stake.Topics, "topic")}";
-        string more = stakes.IncludesArrivals ? ", and all that passes the limit meanwhile" : "";
-        string loss = stake.Records switch
-        {
-            null => $"How many records are at stake{where} is unknown, because a leader does not report its offsets or its size.",
-            0 when more is "" => "No record is at stake right now.",
-            long records => $"About {Wording.Count(records, "record")}{where} can be deleted at the next cleanup{more}. "
-                + "Only a backup can bring them back.",
-        };
-        return new Plan("", stakes) { Warnings = [$"This keeps less data. {loss}"], Word = isTopic ? resource.Name : "keep less" };
+        // The dialog is an ordinary form, so a loss has to stand out.
+        return plan.Clause is null ? plan : plan with { Summary = "", Warnings = [plan.Summary, .. plan.Warnings] };
     }
 
     private static async Task<object> PreviewAsync(ApiCall call, ConfigResource resource, TimeProvider time) =>
-        await new RetentionPreview(call.Admin, time, call.Aborted).OfAsync(await ReadAsync(call, resource));
+        await (await UpdateOfAsync(call, resource, time)).EstimateAsync();
+
+    private static async Task<SettingsUpdate> UpdateOfAsync(ApiCall call, ConfigResource resource, TimeProvider time)
+    {
+        var defaults = call.Node?.Monitor.Configuration.TopicDefaults.Describe(defaultMinInSync: null);
+        return new SettingsUpdate(call.Admin, await ReadAsync(call, resource), time, call.Aborted)
+        {
+            TopicDefaults = key => defaults?.FirstOrDefault(entry => entry.Name == key)?.Value,
+        };
+    }
 
     private static async Task<SettingsChange> ReadAsync(ApiCall call, ConfigResource resource) =>
         new(resource, await call.ReadAsync<Dictionary<string, string?>>());

@@ -171,7 +171,7 @@ internal static class TopicApi
                         policy.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
                         bool.TryParse(ValueOf(Retention.Tiering), out bool isTiered) && isTiered,
                         MirrorSetting.Parse(ValueOf(MirrorSetting.Key)),
-                        ValueOf(Retention.Time) is null ? null : Retention.Of(key => ValueOf(key) ?? "-1"))
+                        ValueOf(Retention.Time) is null ? null : Retention.Of(ValueOf))
                     {
                         OverridesLimit = result.Configs.Exists(static config =>
                             config is { Name: Retention.Time or Retention.Size, ConfigSource: (sbyte)ConfigSource.DynamicTopic }),

@@ -71,7 +71,7 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
 
     /// <summary>Refuses settings under which a protected topic keeps less. A copy gets the limits of its original.</summary>
     public ApiError CheckKeeping(TopicShape before, TopicShape after) =>
-        !before.IsCopy && ProtectorOf(after.Name) is { } rule && Keeping.LossOf(before, after) is { } key
+        !before.IsCopy && ProtectorOf(after.Name) is { } rule && Retention.LossOf(before, after) is { } key
             ? Protects(rule, after.Name, $"given a {key} under which it keeps less")
             : ApiError.None;
 
@@ -99,7 +99,7 @@ internal sealed class TopicRules(IReadOnlyList<TopicRule> all)
     /// <summary>The shortest <c>retention.ms</c> that all rules allow for a topic; null if they have no lower bound.</summary>
     public string? LeastRetentionOf(string topic) => all.Where(rule => rule.AppliesTo(topic))
         .SelectMany(static rule => rule.Demands.OfType<ValueDemand>())
-        .Where(static demand => demand is { Key: Keeping.RetentionKey, Ranges.Count: > 0 })
+        .Where(static demand => demand is { Key: Retention.Time, Ranges.Count: > 0 })
         .Max(static demand => (decimal?)demand.Ranges.Min(static range => range.Min)) is { } least and > 0
             ? least.ToString(CultureInfo.InvariantCulture)
             : null;

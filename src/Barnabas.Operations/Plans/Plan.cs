@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Barnabas.Operations.Plans;
 
 /// <summary>What an action would do now. The user confirms a plan, and the action then carries its stakes. Immutable.</summary>
@@ -5,7 +7,15 @@ namespace Barnabas.Operations.Plans;
 /// <param name="Stakes">The figures that must not grow.</param>
 internal sealed record Plan(string Summary, Stakes Stakes)
 {
-    public static Plan Harmless => new("", []);
+    public static Plan Harmless => new("", []) { DestroysNow = false };
+
+    /// <summary>The summary as the rest of a sentence about the action, such as "deletes the topic orders"; null if it has no such form.</summary>
+    [JsonIgnore]
+    public string? Clause { get; private init; }
+
+    /// <summary>False if the action destroys nothing that exists now. The command line then asks no question.</summary>
+    [JsonIgnore]
+    public bool DestroysNow { get; init; } = true;
 
     public IReadOnlyList<string> Notes { get; init; } = [];
 
@@ -19,6 +29,9 @@ internal sealed record Plan(string Summary, Stakes Stakes)
 
     /// <summary>The rows of the dialog's table.</summary>
     public object? Details { get; init; }
+
+    /// <summary>A plan whose summary is made from its <see cref="Clause"/>.</summary>
+    public static Plan Of(string clause, Stakes stakes) => new($"This {clause}.", stakes) { Clause = clause };
 
     /// <exception cref="PlanChangedException">The plan is refused, or has more at stake than the one that was confirmed.</exception>
     public void RequireWithin(Stakes shown)

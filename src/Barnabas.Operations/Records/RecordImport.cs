@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Records;
+using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Settings;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
@@ -70,7 +71,7 @@ internal sealed class RecordImport
 
     private string TimestampType => field ??= Settings?.Find("message.timestamp.type")?.Value ?? "";
 
-    private Retention? Retention => field ??= Retention.Of(Settings);
+    private Retention? Retention => field ??= DescribedRetention.Of(Settings);
 
     /// <summary>A broker would refuse the whole batch of a record beyond this limit, and leave a gap among the sent lines.</summary>
     private long? MaxAheadMs =>

@@ -2,6 +2,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Errors;
+using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Topics;
 
 namespace Barnabas.Operations.Settings;
@@ -10,6 +11,10 @@ namespace Barnabas.Operations.Settings;
 internal sealed class LossEstimate(AdminClient admin, TimeProvider time, CancellationToken cancellation)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
+
+    /// <summary>Whether compaction may remove values that it has spared so far. Any record may then be among them.</summary>
+    public static bool CompactsMore(Retention before, Retention after) =>
+        after.KeepsLessBy(Retention.Policy, before) || after.KeepsLessBy(Retention.CompactionLag, before);
 
     /// <summary>Null if a leader does not report an offset or a size that the count needs.</summary>
     public async Task<long?> CountAsync(string[] topics, Retention before, Retention after)
@@ -39,15 +44,16 @@ internal sealed class LossEstimate(AdminClient admin, TimeProvider time, Cancell
         var oldestKept = OffsetSpec.ForTimestamp(Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds() - after.MaxAgeMs, 0));
         var starts = await ListAsync(OffsetSpec.Earliest).ConfigureAwait(false);
         var localStarts = before.IsTiered ? await ListAsync(OffsetSpec.EarliestLocal).ConfigureAwait(false) : starts;
-        var young = after.MaxAgeMs < before.MaxAgeMs ? await ListAsync(oldestKept).ConfigureAwait(false) : starts;
+        bool expiresSooner = after.KeepsLessBy(Retention.Time, before) || after.KeepsLessBy(Retention.LateRecords, before);
+        var young = expiresSooner ? await ListAsync(oldestKept).ConfigureAwait(false) : starts;
         var ends = await ListAsync(OffsetSpec.Latest).ConfigureAwait(false);
-        var sizes = after.MaxBytes < before.MaxBytes ? await SizesAsync(leaders).ConfigureAwait(false) : null;
+        var sizes = after.KeepsLessBy(Retention.Size, before) ? await SizesAsync(leaders).ConfigureAwait(false) : null;
         return leaders.Keys.Aggregate((long?)0, (sum, id) => sum + LossIn(id));
 
         long? LossIn(TopicPartition id)
         {
             long records = ends[id] - starts[id];
-            if (records == 0 || young[id] < 0 || (sizes is not null && after.MaxBytes == 0) || after.CompactsMoreThan(before))
+            if (records == 0 || young[id] < 0 || (sizes is not null && after.MaxBytes == 0) || CompactsMore(before, after))
             {
                 return records;
             }

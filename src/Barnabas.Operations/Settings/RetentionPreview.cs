@@ -2,21 +2,20 @@ using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Metadata.Control.Configs;
+using Barnabas.Metadata.Rules;
 
 namespace Barnabas.Operations.Settings;
 
-/// <summary>What a change of settings can delete. <c>Records</c> is an estimate, and null if it is unknown.</summary>
-internal sealed record Stake(bool KeepsLess, int Topics, long? Records)
-{
-    public static Stake None { get; } = new(KeepsLess: false, Topics: 0, Records: 0);
-}
-
-/// <summary>Says whether a change of settings keeps less data, and how many records are at stake. Thread-safe.</summary>
+/// <summary>Finds the <see cref="Retention"/> of each topic before and after a change, and counts the difference. Thread-safe.</summary>
 internal sealed class RetentionPreview(AdminClient admin, TimeProvider time, CancellationToken cancellation)
 {
     private const int TopicsPerRequest = 250;
 
     private readonly LossEstimate _loss = new(admin, time, cancellation);
+
+    /// <summary>The values that topics inherit, if the caller knows them. They serve a user who may not describe the brokers.</summary>
+    public Func<string, string?>? TopicDefaults { get; init; }
 
     /// <summary>Takes any change, and sends no request for one that cannot delete records.</summary>
     /// <exception cref="OperationException">A limit is not a number.</exception>
@@ -24,75 +23,156 @@ internal sealed class RetentionPreview(AdminClient admin, TimeProvider time, Can
     {
         change.Check();
         var values = change.Values.DistinctBy(static pair => pair.Key).ToDictionary();
+        bool isTopic = change.Resource.Type == ConfigResourceType.Topic;
+
+        // The changes of the rule's keys, by the names that topics have for them.
+        Dictionary<string, string?> changes = [];
+        foreach (string key in Retention.Keys)
+        {
+            if ((isTopic ? key : Retention.BrokerKeyOf(key)) is { } name && values.TryGetValue(name, out string? value))
+            {
+                CheckNumber(key, name, value);
+                changes[key] = value;
+            }
+        }
+
+        bool endsPause = values.TryGetValue(OwnKey.CleanupPaused, out string? paused) && !IsTrue(paused);
         return change.Resource.Type switch
         {
-            ConfigResourceType.Topic when Retention.AllKeys.Any(values.ContainsKey) => OfTopicAsync(change.Resource, values),
-            ConfigResourceType.Broker when Retention.AllKeys.Select(Retention.BrokerKeyOf).Any(values.ContainsKey) =>
-                OfBrokerAsync(change.Resource, values),
+            ConfigResourceType.Topic when changes.Count > 0 => OfTopicAsync(change.Resource, changes),
+            ConfigResourceType.Broker when changes.Count > 0 || endsPause => OfBrokerAsync(change.Resource, changes, endsPause),
             _ => Task.FromResult(Stake.None),
         };
+    }
+
+    private static bool IsTrue(string? text) => bool.TryParse(text, out bool value) && value;
+
+    private static void CheckNumber(string key, string name, string? value)
+    {
+        if (value is not null && Retention.Limits.Contains(key) && !long.TryParse(value, CultureInfo.InvariantCulture, out _))
+        {
+            throw new OperationException($"The value of {name} must be a whole number.");
+        }
+    }
+
+    /// <summary>The value that stands in for an unknown default, so that no loss is missed. Null for a key that needs none.</summary>
+    private static string? LeastKeeping(string key) => key switch
+    {
+        Retention.Policy => "compact,delete",
+        _ when Retention.Limits.Contains(key) => "0",
+        _ => null,
+    };
+
+    /// <summary>The brokers' value for a topic's key, from <paramref name="level"/> or a source that yields to it.</summary>
+    private static string? DefaultOf(ConfigDescription? settings, string key, ConfigSource level)
+    {
+        string? value = ValueOf(Retention.BrokerKeyOf(key));
+        if (key != Retention.Time)
+        {
+            return value;
+        }
+
+        return value
+            ?? Scaled("log.retention.minutes", TimeSpan.MillisecondsPerMinute)
+            ?? Scaled("log.retention.hours", TimeSpan.MillisecondsPerHour);
+
+        // A topic lists the brokers' values as synonyms of its own key.
+        string? ValueOf(string? name) => (settings?.Find(name ?? key) ?? settings?.Find(key))?.Synonyms
+            .FirstOrDefault(synonym => synonym.Name == name && synonym.Source >= level)?.Value;
+
+        string? Scaled(string name, long factor) => long.TryParse(ValueOf(name), CultureInfo.InvariantCulture, out long number)
+            ? (number * factor).ToString(CultureInfo.InvariantCulture)
+            : null;
     }
 
     private async Task<Stake> OfTopicAsync(ConfigResource topic, Dictionary<string, string?> changes)
     {
         var own = (await DescribeAsync([topic]).ConfigureAwait(false))[topic].Value;
-        var inherited = changes.ContainsValue(null) ? await DescribeBrokerAsync(ConfigResource.AllBrokers).ConfigureAwait(false) : null;
-        var broker = inherited is { IsSuccess: true } ? inherited.Value : null;
+        string? unknownDefault = null;
+        foreach (string key in changes.Keys.Where(key => changes[key] is null).ToArray())
+        {
+            string? inherited = await InheritedAsync(own, key).ConfigureAwait(false);
+            changes[key] = inherited ?? LeastKeeping(key);
+            if (inherited is null && changes[key] is not null)
+            {
+                unknownDefault ??= key;
+            }
+        }
+
         var before = Retention.Of(key => own.Find(key)?.Value);
-        var after = Retention.Of(key => changes.TryGetValue(key, out string? value)
-            ? value ?? DefaultOf(broker, key, ConfigSource.DynamicBroker)
-            : own.Find(key)?.Value);
-        return after.KeepsLessThan(before)
-            ? new Stake(KeepsLess: true, Topics: 1, await _loss.CountAsync([topic.Name], before, after).ConfigureAwait(false))
-            : Stake.None;
+        var after = Retention.Of(key => changes.GetValueOrDefault(key, own.Find(key)?.Value));
+        if (!after.KeepsLessThan(before))
+        {
+            return Stake.None;
+        }
+
+        Stake stake = await CountAsync([new TopicChange(topic.Name, before, after)]).ConfigureAwait(false);
+        return stake with { UnknownDefault = unknownDefault };
+    }
+
+    /// <summary>The value that a topic has without one of its own; null if that is unknown.</summary>
+    private async Task<string?> InheritedAsync(ConfigDescription topic, string key)
+    {
+        if (topic.Find(key) is { Source: not ConfigSource.DynamicTopic } present)
+        {
+            return present.Value;
+        }
+
+        if (DefaultOf(topic, key, ConfigSource.DynamicBroker) is { } listed)
+        {
+            return listed;
+        }
+
+        var broker = await DescribeBrokerAsync(ConfigResource.AllBrokers).ConfigureAwait(false);
+        return broker.IsSuccess ? DefaultOf(broker.Value, key, ConfigSource.DynamicBroker) : TopicDefaults?.Invoke(key);
     }
 
     /// <summary>Counts the topics that the user may see, and that have no value of their own.</summary>
-    private async Task<Stake> OfBrokerAsync(ConfigResource scope, Dictionary<string, string?> changes)
+    private async Task<Stake> OfBrokerAsync(ConfigResource scope, Dictionary<string, string?> changes, bool endsPause)
     {
         var level = scope == ConfigResource.AllBrokers ? ConfigSource.DynamicDefaultBroker : ConfigSource.DynamicBroker;
         var broker = (await DescribeBrokerAsync(scope).ConfigureAwait(false)).Value;
-
-        // If the present value is unknown, any limit may keep less.
-        string Before(string key) => DefaultOf(broker, key, level) ?? (key == Retention.Policy ? "delete" : "-1");
-        string? After(string key) =>
-            changes.TryGetValue(Retention.BrokerKeyOf(key), out string? value) ? value ?? DefaultOf(broker, key, level + 1) : Before(key);
-
-        List<(string Topic, Retention Before, Retention After)> all = [];
+        bool resumes = endsPause && IsTrue(broker.Find(OwnKey.CleanupPaused)?.Value);
+        List<TopicChange> all = [];
         var topics = await admin.ListTopicsAsync(new ListTopicsOptions { ListInternal = true }, cancellation).ConfigureAwait(false);
         foreach (var chunk in topics.Select(static topic => ConfigResource.Topic(topic.Name)).Chunk(TopicsPerRequest))
         {
             foreach (var (topic, settings) in await DescribeAsync(chunk).ConfigureAwait(false))
             {
-                string? Own(string key) =>
-                    settings.IsSuccess && settings.Value.Find(key) is { Source: ConfigSource.DynamicTopic } entry ? entry.Value : null;
-                all.Add((topic.Name, Retention.Of(key => Own(key) ?? Before(key)), Retention.Of(key => Own(key) ?? After(key))));
+                all.Add(ChangeOf(topic.Name, settings.IsSuccess ? settings.Value : null));
             }
         }
 
-        var affected = all.FindAll(static one => one.After.KeepsLessThan(one.Before));
+        Stake stake = await CountAsync(all.FindAll(static topic => topic.KeepsLess)).ConfigureAwait(false);
+        return stake with { KeepsLess = stake.KeepsLess || ChangeOf("a future topic", settings: null).KeepsLess };
+
+        TopicChange ChangeOf(string topic, ConfigDescription? settings)
+        {
+            // While the cleanup is paused, a topic keeps everything.
+            var before = Retention.Of(key => resumes ? null : Own(key) ?? DefaultOf(broker, key, level));
+            return new TopicChange(topic, before, Retention.Of(key => Own(key) ?? DefaultAfter(key)));
+
+            string? Own(string key) => settings?.Find(key) is { Source: ConfigSource.DynamicTopic } entry ? entry.Value : null;
+        }
+
+        string? DefaultAfter(string key) => changes.TryGetValue(key, out string? value)
+            ? value ?? DefaultOf(broker, key, level + 1) ?? LeastKeeping(key)
+            : DefaultOf(broker, key, level);
+    }
+
+    private async Task<Stake> CountAsync(List<TopicChange> affected)
+    {
         long? records = 0;
         foreach (var alike in affected.GroupBy(static one => (one.Before, one.After), static one => one.Topic))
         {
             records += await _loss.CountAsync([.. alike], alike.Key.Before, alike.Key.After).ConfigureAwait(false);
         }
 
-        return new Stake(affected.Count > 0 || Retention.Of(After).KeepsLessThan(Retention.Of(Before)), affected.Count, records);
-    }
-
-    /// <summary>The broker's value for a topic's key, from <paramref name="level"/> or a source that yields to it.</summary>
-    private static string? DefaultOf(ConfigDescription? broker, string key, ConfigSource level)
-    {
-        string? ValueOf(string name) =>
-            broker?.Find(name)?.Synonyms.FirstOrDefault(synonym => synonym.Name == name && synonym.Source >= level)?.Value;
-        string? Scaled(string name, long factor) => long.TryParse(ValueOf(name), CultureInfo.InvariantCulture, out long number)
-            ? (number * factor).ToString(CultureInfo.InvariantCulture)
-            : null;
-
-        string? value = ValueOf(Retention.BrokerKeyOf(key));
-        return key == Retention.Time
-            ? value ?? Scaled("log.retention.minutes", TimeSpan.MillisecondsPerMinute) ?? Scaled("log.retention.hours", TimeSpan.MillisecondsPerHour)
-            : value;
+        return new Stake(KeepsLess: affected.Count > 0, affected.Count, records)
+        {
+            IsUpperBound = affected.Any(static one => LossEstimate.CompactsMore(one.Before, one.After)),
+            LosesTombstones = affected.Any(static one => one.Before.IsCompacted && one.After.KeepsLessBy(Retention.TombstoneTime, one.Before)),
+        };
     }
 
     /// <summary>Any broker stands for all, because only a real one shows the values from its file.</summary>
@@ -110,4 +190,9 @@ internal sealed class RetentionPreview(AdminClient admin, TimeProvider time, Can
 
     private Task<Outcomes<ConfigResource, ConfigDescription>> DescribeAsync(ConfigResource[] resources) =>
         admin.DescribeConfigsAsync(resources, new DescribeConfigsOptions { IncludeSynonyms = true }, cancellation);
+
+    private sealed record TopicChange(string Topic, Retention Before, Retention After)
+    {
+        public bool KeepsLess => After.KeepsLessThan(Before);
+    }
 }

@@ -1,4 +1,5 @@
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Copying;
 
 namespace Barnabas.Operations.Settings;
@@ -20,7 +21,7 @@ internal sealed record RetentionReminder(string Text, string Command)
     {
         string[] lifted = Array.FindAll([Retention.Time, Retention.Size], key => IsLifted(settings.Find(key)));
         bool deletes = settings.Find(Retention.Policy)?.Value?.Contains("delete", StringComparison.Ordinal) == true;
-        if (lifted is [] || !deletes || !MayApplyTo(Retention.Of(settings)))
+        if (lifted is [] || !deletes || !MayApplyTo(DescribedRetention.Of(settings)))
         {
             return null;
         }

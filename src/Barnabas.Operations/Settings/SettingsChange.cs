@@ -1,10 +1,11 @@
 using System.Globalization;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Metadata.Rules;
 
 namespace Barnabas.Operations.Settings;
 
-/// <summary>New values for some settings of a resource. <see cref="RetentionPreview"/> says what they delete. Immutable.</summary>
+/// <summary>New values for some settings of a resource. <see cref="SettingsUpdate"/> says what they delete. Immutable.</summary>
 /// <param name="Resource">A topic, a broker, or anything else that has settings.</param>
 /// <param name="Values">Null removes a key, so that its default applies.</param>
 internal sealed record SettingsChange(ConfigResource Resource, IReadOnlyCollection<KeyValuePair<string, string?>> Values)
@@ -21,11 +22,18 @@ internal sealed record SettingsChange(ConfigResource Resource, IReadOnlyCollecti
         }
     }
 
-    public async Task ApplyAsync(IAdminClient admin, CancellationToken cancellation)
+    public async Task ApplyAsync(IAdminClient admin, CancellationToken cancellation) =>
+        (await SendAsync(admin, options: null, cancellation).ConfigureAwait(false)).EnsureSuccess();
+
+    /// <summary>Has the cluster check the change without making it.</summary>
+    public Task<Outcome<Done>> ValidateAsync(IAdminClient admin, CancellationToken cancellation) =>
+        SendAsync(admin, new AlterationOptions { ValidateOnly = true }, cancellation);
+
+    private async Task<Outcome<Done>> SendAsync(IAdminClient admin, AlterationOptions? options, CancellationToken cancellation)
     {
         var alterations = Values.Select(
             static pair => pair.Value is null ? ConfigAlteration.Delete(pair.Key) : ConfigAlteration.Set(pair.Key, pair.Value));
         Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> request = new() { [Resource] = [.. alterations] };
-        (await admin.IncrementalAlterConfigsAsync(request, null, cancellation).ConfigureAwait(false))[Resource].EnsureSuccess();
+        return (await admin.IncrementalAlterConfigsAsync(request, options, cancellation).ConfigureAwait(false))[Resource];
     }
 }

@@ -83,24 +83,18 @@ internal sealed class RuleBook(IAdminClient admin, CancellationToken cancellatio
     private static OperationException Unsupported() =>
         new("The cluster would ignore rules, because a broker runs Apache Kafka or an earlier release. Upgrade all nodes first.");
 
+    private static SettingsChange ChangeOf(string name, string? text) =>
+        new(Cluster, [KeyValuePair.Create(TopicRule.KeyPrefix + name, text)]);
+
     private async Task<IEnumerable<ConfigEntry>> StoredAsync()
     {
         var settings = (await admin.DescribeConfigsAsync([Cluster], null, cancellation).ConfigureAwait(false))[Cluster].EnsureSuccess();
         return settings.Entries.Values.Where(static entry => TopicRule.IsKey(entry.Name));
     }
 
-    private Task ChangeAsync(string name, string? text) =>
-        new SettingsChange(Cluster, [KeyValuePair.Create(TopicRule.KeyPrefix + name, text)]).ApplyAsync(admin, cancellation);
+    private Task ChangeAsync(string name, string? text) => ChangeOf(name, text).ApplyAsync(admin, cancellation);
 
-    private async Task<Outcome<Done>> TryAsync(string name, string text)
-    {
-        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> request = new()
-        {
-            [Cluster] = [ConfigAlteration.Set(TopicRule.KeyPrefix + name, text)],
-        };
-        var options = new AlterationOptions { ValidateOnly = true };
-        return (await admin.IncrementalAlterConfigsAsync(request, options, cancellation).ConfigureAwait(false))[Cluster];
-    }
+    private Task<Outcome<Done>> TryAsync(string name, string text) => ChangeOf(name, text).ValidateAsync(admin, cancellation);
 }
 
 /// <summary>The result of <see cref="RuleBook.SurveyAsync"/>, sorted by topic.</summary>

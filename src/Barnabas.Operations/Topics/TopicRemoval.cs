@@ -7,7 +7,6 @@ using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Plans;
-using Barnabas.Operations.Settings;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
@@ -116,7 +115,7 @@ internal sealed class TopicRemoval(AdminClient admin, string topic, bool keepsTo
                 + "change the setting back. In between, retention.ms and retention.bytes apply. A tombstone removes a single key.";
         }
 
-        return new Plan($"This deletes {loss}{(stakes.IncludesArrivals ? ", and all that arrives meanwhile" : "")}.", stakes)
+        return Plan.Of($"deletes {loss}{(stakes.IncludesArrivals ? ", and all that arrives meanwhile" : "")}", stakes) with
         {
             Notes = [prospect],
             Warnings = [.. new[] { internalWarning, keyWarning }.OfType<string>()],

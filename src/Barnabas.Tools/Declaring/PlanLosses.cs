@@ -19,21 +19,11 @@ internal sealed class PlanLosses(Invocation run, AdminClient admin, ClusterState
     public async Task<List<TopicLoss>> FindAsync(HashSet<string> refused)
     {
         List<TopicLoss> losses = [];
-        var outlook = new TopicOutlook(admin, state, plan, run.Cancellation);
-        var preview = new RetentionPreview(admin, run.Context.Time, run.Cancellation);
-        foreach (var (name, changes) in plan.TopicSettings.Where(topic => !refused.Contains(topic.Key) && Keeping.Keys.Any(topic.Value.ContainsKey)))
+        foreach (var (name, changes) in plan.TopicSettings.Where(topic => !refused.Contains(topic.Key)))
         {
-            TopicShape before = state.Topics[name];
-            TopicShape after = await outlook.ShapeAfterAsync(name).ConfigureAwait(false);
-            Stake stake = await preview.OfAsync(new SettingsChange(ConfigResource.Topic(name), changes)).ConfigureAwait(false);
-            if (stake.KeepsLess)
+            if (await CostOfAsync(name, changes).ConfigureAwait(false) is { } cost)
             {
-                string records = stake.Records is { } count ? $"about {Wording.Count(count, "record")}" : "an unknown number of records";
-                losses.Add(new TopicLoss(Subject.Topic(name), $"keeps less, which can delete {records} now"));
-            }
-            else if ((before.ValueOf(Retention.Policy) == after.ValueOf(Retention.Policy) ? Keeping.LossOf(before, after) : Retention.Policy) is { } key)
-            {
-                losses.Add(new TopicLoss(Subject.Topic(name), $"gets another {key}, which decides about its records"));
+                losses.Add(new TopicLoss(Subject.Topic(name), cost));
             }
         }
 
@@ -53,5 +43,20 @@ internal sealed class PlanLosses(Invocation run, AdminClient admin, ClusterState
         }
 
         return losses;
+    }
+
+    /// <summary>The clause of the settings' plan. A file needs consent for any other cleanup policy, even one that keeps more.</summary>
+    private async Task<string?> CostOfAsync(string topic, Dictionary<string, string?> changes)
+    {
+        var update = new SettingsUpdate(admin, new SettingsChange(ConfigResource.Topic(topic), changes), run.Context.Time, run.Cancellation);
+        string? clause = (await update.PlanAsync().ConfigureAwait(false)).Clause;
+        if (clause is not null || !changes.ContainsKey(Retention.Policy))
+        {
+            return clause;
+        }
+
+        TopicShape after = await new TopicOutlook(admin, state, plan, run.Cancellation).ShapeAfterAsync(topic).ConfigureAwait(false);
+        bool isSame = after.ValueOf(Retention.Policy) == state.Topics[topic].ValueOf(Retention.Policy);
+        return isSame ? null : $"gets another {Retention.Policy}, which decides about its records";
     }
 }

@@ -34,11 +34,14 @@ internal sealed class Confirmation(Connection connection)
         }
     }
 
-    /// <summary>Asks about a plan whose summary begins with "This", and again whenever the action finds more at stake.</summary>
-    public async Task<T> RunAsync<T>(Invocation run, Func<Task<Plan>> planning, Func<Stakes?, Task<T>> action)
+    /// <summary>Asks about a plan that has a clause, and again whenever the action finds more at stake.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="planning">Not called with <c>--yes</c>.</param>
+    /// <param name="action">Gets the confirmed stakes, or null if no question was asked.</param>
+    public async Task RunAsync(Invocation run, Func<Task<Plan>> planning, Func<Stakes?, Task> action)
     {
-        Plan? plan = run.Has(Yes) ? null : await planning().ConfigureAwait(false);
-        while (plan is not null)
+        Plan plan = run.Has(Yes) ? Plan.Harmless : await planning().ConfigureAwait(false);
+        while (plan.DestroysNow)
         {
             if (plan.Refusal is { } refusal)
             {
@@ -50,10 +53,11 @@ internal sealed class Confirmation(Connection connection)
                 run.Context.Error.WriteLine(warning);
             }
 
-            await RequireAsync(run, plan.Summary["This ".Length..^1]).ConfigureAwait(false);
+            await RequireAsync(run, plan.Clause!).ConfigureAwait(false);
             try
             {
-                return await action(plan.Stakes).ConfigureAwait(false);
+                await action(plan.Stakes).ConfigureAwait(false);
+                return;
             }
             catch (PlanChangedException changed)
             {
@@ -61,7 +65,7 @@ internal sealed class Confirmation(Connection connection)
             }
         }
 
-        return await action(null).ConfigureAwait(false);
+        await action(null).ConfigureAwait(false);
     }
 
     /// <summary>Asks the person at the terminal, and returns the answer in upper case.</summary>

@@ -3,6 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Plans;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
@@ -81,7 +82,7 @@ internal static class KnownTopic
     }
 
     /// <summary>Deletes a topic or its records, once the user has agreed. Returns the attempt to save a restore point first.</summary>
-    public static Task<LastPoint?> RemoveAsync(Invocation run, AdminClient admin, Confirmation confirmation, string name, bool keepsTopic)
+    public static async Task<LastPoint?> RemoveAsync(Invocation run, AdminClient admin, Confirmation confirmation, string name, bool keepsTopic)
     {
         // Otherwise the plan has this warning.
         if (run.Has(confirmation.Yes))
@@ -90,7 +91,11 @@ internal static class KnownTopic
         }
 
         var removal = new TopicRemoval(admin, name, keepsTopic, run.Context.Time, run.Cancellation);
-        return confirmation.RunAsync(run, () => removal.PlanAsync(), removal.RunAsync);
+        LastPoint? point = null;
+        await confirmation.RunAsync(run, () => removal.PlanAsync(), RemoveShownAsync).ConfigureAwait(false);
+        return point;
+
+        async Task RemoveShownAsync(Stakes? shown) => point = await removal.RunAsync(shown).ConfigureAwait(false);
     }
 
     /// <summary>The offsets between the partitions' starts and ends; null if a leader has not told them.</summary>

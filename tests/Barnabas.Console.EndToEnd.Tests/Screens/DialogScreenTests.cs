@@ -35,7 +35,7 @@ public sealed class DialogScreenTests(ShopInBrowser shop)
         await tab.FillAsync("Value", "30");
         await tab.SeeAsync("That is 30 milliseconds.");
         await tab.PressAsync("Save");
-        await tab.SeeAsync("This keeps less data. About 1,200 records can be deleted");
+        await tab.SeeAsync("This keeps less data, and can delete about 1,200 records");
         await Assertions.Expect(tab.Page.Locator(".closing .primary")).ToBeDisabledAsync();
         await tab.InspectAsync("retention");
         await tab.FillAsync("Type the topic's name to confirm", "receipts");
@@ -43,7 +43,7 @@ public sealed class DialogScreenTests(ShopInBrowser shop)
         await tab.FillAsync("Value", "30d");
         await tab.PressAsync("Save");
         await tab.SeeAsync("That is 30 days.");
-        await tab.SeeAsync("This keeps less data.");
+        await tab.SeeAsync("This keeps less data");
         await tab.FillAsync("Type the topic's name to confirm", "receipts");
         await tab.ConfirmAsync("Save");
         await tab.SeeAsync("2592000000 30 days This topic");

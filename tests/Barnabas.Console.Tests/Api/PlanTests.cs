@@ -34,6 +34,8 @@ public sealed class PlanTests(Shop shop)
 
         await site.UntilAsync("GET topic?topic=ledger", static topic => (bool)topic["isProtected"]!);
         Assert.Contains("cannot be deleted", $"{(await site.CallAsync("DELETE topic/plan?topic=ledger"))["refusal"]}");
+        var lower = await site.CallAsync("PUT topic/config/plan?topic=ledger", Setting("retention.ms", "1000"));
+        Assert.Contains("protects topic ledger", $"{lower["refusal"]}");
         Assert.Contains("cannot be emptied", $"{(await site.CallAsync("DELETE topic/records/plan?topic=ledger"))["refusal"]}");
     }
 
@@ -87,16 +89,17 @@ public sealed class PlanTests(Shop shop)
     }
 
     [Theory]
-    [InlineData("min.compaction.lag.ms")]
-    [InlineData("delete.retention.ms")]
-    public async Task Compacting_sooner_needs_a_confirmation(string key)
+    [InlineData("min.compaction.lag.ms", "This keeps less data, and can delete up to 1 record of min.compaction.lag.ms.", "latest value")]
+    [InlineData("delete.retention.ms", "This keeps less data.", "Tombstones are removed sooner")]
+    public async Task Compacting_sooner_needs_a_confirmation(string key, string summary, string warning)
     {
         await Site.Cluster.CreateTopicAsync(key, 1, ("cleanup.policy", "compact"), (key, "2592000000"));
         await Site.CallAsync($"POST records?topic={key}", new { key = "aw==", value = "" });
 
         var plan = (await Site.CallAsync($"PUT topic/config?topic={key}&shown={{}}", Setting(key, "0"), HttpStatusCode.Conflict))["plan"]!;
 
-        Assert.Contains("About 1 record can be deleted", $"{plan["warnings"]}");
+        Assert.Equal(summary, $"{plan["warnings"]![0]}");
+        Assert.Contains(warning, $"{plan["warnings"]}{plan["notes"]}");
         await Site.CallAsync($"PUT topic/config?topic={key}&{Shown(plan)}", Setting(key, "0"));
     }
 

@@ -53,7 +53,7 @@ public sealed class MirrorVerdictTests(TwoClusters clusters) : MirrorTestBase(cl
         await CopyAsync();
         await CopyAsync("--config retention.ms=1d");
         await CopyAsync();
-        await AssertRefusedAsync("keeps fewer records here (retention.ms=86400000) than in the source (no time limit)");
+        await AssertRefusedAsync("because of its retention.ms. The copy keeps 1 day, and the source keeps its records forever");
         (await RunAsync($"finish {Both} --accept records:other")).Failed();
         (await RunAsync($"finish {Both} --accept records:{Topic}")).Succeeded();
 

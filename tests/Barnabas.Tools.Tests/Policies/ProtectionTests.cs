@@ -29,7 +29,7 @@ public sealed class ProtectionTests : IAsyncLifetime
     [Fact]
     public async Task No_dynamic_default_lets_the_topic_keep_less()
     {
-        string[] mistakes = ["log.retention.ms=86400000", "log.retention.bytes=0", "log.cleanup.policy=compact", $"{Keeping.LateRecordsKey}=false"];
+        string[] mistakes = ["log.retention.ms=86400000", "log.retention.bytes=0", "log.cleanup.policy=compact", $"{Retention.LateRecords}=false"];
         foreach (string mistake in mistakes)
         {
             Assert.Contains("keeps less", (await _person.TryAsync($"configs --alter --broker-defaults --add-config {mistake}")).Failed().Error);

@@ -58,7 +58,7 @@ internal sealed class AlterationCheck(BrokerIdentity identity, Func<MetadataImag
         TopicShape after = before with { Settings = changed };
 
         // The whole check names a broken bound first, as the controller would.
-        return Keeping.LossOf(before, after) is { } key && own.ContainsKey(key) != changed.ContainsKey(key) && rules.CheckKeeping(before, after).IsFailure
+        return Retention.LossOf(before, after) is { } key && own.ContainsKey(key) != changed.ContainsKey(key) && rules.CheckKeeping(before, after).IsFailure
             ? rules.CheckChange(before, after)
             : ApiError.None;
     }

@@ -74,9 +74,9 @@ internal sealed partial class InheritedLimits(CurrentConfiguration configuration
         .Concat(delta.Configurations?.ChangedResources.Select(static resource => resource.Name) ?? []);
 
     private static Dictionary<string, string> LimitsOf(BrokerConfiguration broker) => broker.TopicDefaults.Describe(defaultMinInSync: null)
-        .Where(static entry => Keeping.Keys.Contains(entry.Name))
+        .Where(static entry => Retention.Keys.Contains(entry.Name))
         .Select(static entry => KeyValuePair.Create(entry.Name, entry.Value ?? ""))
-        .Append(KeyValuePair.Create(Keeping.LateRecordsKey, $"{broker.Get(LogsConfigs.LogKeepLateRecords)}"))
+        .Append(KeyValuePair.Create(Retention.LateRecords, $"{broker.Get(LogsConfigs.LogKeepLateRecords)}"))
         .ToDictionary();
 
     private static Dictionary<string, string> Parse(string text) => text.Split('\n')
@@ -95,8 +95,8 @@ internal sealed partial class InheritedLimits(CurrentConfiguration configuration
 
         var now = new TopicShape(topic, 0, 0, image.Configurations.OfTopic(topic)) { Defaults = _current.GetValueOrDefault };
         string? least = IsRetentionSet() ? rules.LeastRetentionOf(topic) : null;
-        return Keeping.LossOf(now with { Defaults = _accepted!.GetValueOrDefault }, now)
-            ?? Keeping.LossOf(now with { Defaults = key => (key == Keeping.RetentionKey ? least : null) ?? now.Defaults(key) }, now);
+        return Retention.LossOf(now with { Defaults = _accepted!.GetValueOrDefault }, now)
+            ?? Retention.LossOf(now with { Defaults = key => (key == Retention.Time ? least : null) ?? now.Defaults(key) }, now);
     }
 
     private bool IsRetentionSet() => configuration.Value.IsSet(LogsConfigs.LogRetentionMs)

@@ -48,8 +48,23 @@ internal sealed record ClusterBackup : BackupDocument
 /// <summary>A negative limit is none. The limits apply only if the cleanup policy <paramref name="Deletes"/>.</summary>
 internal sealed record SavedRetention(long Ms, long Bytes, bool Deletes)
 {
+    /// <summary>Null in a backup of 0.10.0 or earlier, like the following members.</summary>
+    public bool? Compacts { get; init; }
+
+    public long? CompactionLagMs { get; init; }
+
+    public long? TombstonesMs { get; init; }
+
+    public bool? KeepsLateRecords { get; init; }
+
     public static SavedRetention Of(LogConfig log) =>
-        new(log.RetentionMs, log.RetentionBytes, log.CleanupPolicy.HasFlag(CleanupPolicy.Delete));
+        new(log.RetentionMs, log.RetentionBytes, log.CleanupPolicy.HasFlag(CleanupPolicy.Delete))
+        {
+            Compacts = log.IsCompacted,
+            CompactionLagMs = log.MinCompactionLagMs,
+            TombstonesMs = log.DeleteRetentionMs,
+            KeepsLateRecords = log.KeepsLateRecords,
+        };
 }
 
 internal sealed record SavedTopic(

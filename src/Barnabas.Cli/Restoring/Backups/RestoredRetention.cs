@@ -3,6 +3,7 @@ using System.Globalization;
 using Barnabas.Broker.Backups;
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Configuration.Definitions;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Diagnostics;
 
 namespace Barnabas.Cli.Restoring.Backups;
@@ -18,27 +19,26 @@ internal static class RestoredRetention
             return null;
         }
 
-        var now = SavedRetention.Of(node.TopicDefaults.Log);
-        (ConfigDefinition Key, string Old, bool IsShorter)[] limits =
-        [
-            (ConfigTable.Topic[TopicConfigs.RetentionMs.Name], old.Ms.ToString(CultureInfo.InvariantCulture), IsLower(now.Ms, old.Ms)),
-            (ConfigTable.Topic[TopicConfigs.RetentionBytes.Name], old.Bytes.ToString(CultureInfo.InvariantCulture), IsLower(now.Bytes, old.Bytes)),
-            (ConfigTable.Topic[TopicConfigs.CleanupPolicy.Name], "", now.Deletes && !old.Deletes),
-        ];
-
         // Dynamic settings are restored, and take precedence over the file.
-        (string Topic, string Line)[] needed =
-        [
-            .. from limit in limits
-               where limit.IsShorter && !cluster.BrokerSettings.ContainsKey(limit.Key.BrokerKey!)
-               from topic in cluster.Topics
-               where (RestorePlanner.IsTiered(topic) || IsPacked(topic)) && !topic.Settings.ContainsKey(limit.Key.Name)
-               select (topic.Name, $"'{limit.Key.BrokerKey}={limit.Old}'"),
-        ];
-        return needed is [var first, ..]
-            ? $"This broker has a shorter retention than the old cluster, and would delete records of {first.Topic} from the store. "
-                + $"Add {string.Join(" and ", needed.Select(static one => one.Line).Distinct())} to each broker's configuration."
-            : null;
+        BrokerConfiguration restored = node.WithDynamic(cluster.BrokerSettings, ImmutableDictionary<string, string>.Empty);
+        var present = SavedRetention.Of(restored.TopicDefaults.Log);
+        Dictionary<string, string> oldValues = ValuesOf(old, fallback: present);
+        Dictionary<string, string> newValues = ValuesOf(present, fallback: present);
+        string? firstTopic = null;
+        List<string> lines = [];
+        foreach (SavedTopic topic in cluster.Topics.Where(topic => RestorePlanner.IsTiered(topic) || IsPacked(topic)))
+        {
+            foreach (string key in NeededKeys(topic, oldValues, newValues))
+            {
+                firstTopic ??= topic.Name;
+                lines.Add($"'{Retention.BrokerKeyOf(key)}={oldValues[key]}'");
+            }
+        }
+
+        return firstTopic is null
+            ? null
+            : $"This broker has a shorter retention than the old cluster, and would delete records of {firstTopic} from the store. "
+                + $"Add {string.Join(" and ", lines.Distinct())} to each broker's configuration.";
 
         bool IsPacked(SavedTopic topic) => cluster.Version == BackupDocument.VersionWithPoints
             && SavedTopics.CanSave(topic.Name) && !SavedTopics.HasState(topic.Name);
@@ -82,5 +82,39 @@ internal static class RestoredRetention
             .Max();
     }
 
-    private static bool IsLower(long limit, long old) => limit >= 0 && (old < 0 || limit < old);
+    /// <summary>The keys that need their old default, so that the topic keeps as much as before.</summary>
+    private static List<string> NeededKeys(SavedTopic topic, Dictionary<string, string> old, Dictionary<string, string> now)
+    {
+        List<string> needed = [.. old.Keys];
+        Retention before = WithOldDefaults(needed);
+        foreach (string key in old.Keys)
+        {
+            if (!WithOldDefaults(needed.Except([key])).KeepsLessThan(before))
+            {
+                needed.Remove(key);
+            }
+        }
+
+        return needed;
+
+        Retention WithOldDefaults(IEnumerable<string> keys) =>
+            Retention.Of(key => topic.Settings.GetValueOrDefault(key) ?? (keys.Contains(key) ? old : now).GetValueOrDefault(key));
+    }
+
+    /// <summary>The defaults by the topics' keys. What an earlier release has not saved is taken to be unchanged.</summary>
+    private static Dictionary<string, string> ValuesOf(SavedRetention saved, SavedRetention fallback) => new()
+    {
+        [Retention.Policy] = (saved.Compacts ?? fallback.Compacts, saved.Deletes) switch
+        {
+            (true, true) => "compact,delete",
+            (true, false) => "compact",
+            (_, true) => "delete",
+            _ => "",
+        },
+        [Retention.Time] = saved.Ms.ToString(CultureInfo.InvariantCulture),
+        [Retention.Size] = saved.Bytes.ToString(CultureInfo.InvariantCulture),
+        [Retention.CompactionLag] = $"{saved.CompactionLagMs ?? fallback.CompactionLagMs}",
+        [Retention.TombstoneTime] = $"{saved.TombstonesMs ?? fallback.TombstonesMs}",
+        [Retention.LateRecords] = (saved.KeepsLateRecords ?? fallback.KeepsLateRecords) == true ? "true" : "false",
+    };
 }

@@ -47,7 +47,7 @@ internal sealed class TopicDefaults(IConfigValidator validator)
         {
             var all = shared.SetItems(own);
             var values = Describe(new ConfigurationsImage(image.Configurations.Resources.Clear().SetItem(ConfigResource.ClusterDefault, all)));
-            values[Keeping.LateRecordsKey] = all.GetValueOrDefault(Keeping.LateRecordsKey);
+            values[Retention.LateRecords] = all.GetValueOrDefault(Retention.LateRecords);
             return values;
         }
     }

@@ -4,6 +4,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Offsets;
 using Barnabas.Operations.Offsets;
+using Barnabas.Operations.Plans;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Topics;
@@ -74,25 +75,38 @@ internal sealed class SeekGroupVerb : Tool
         steps = group.IsQueue ? await seek.OfQueueAsync(group.Name, steps).ConfigureAwait(false) : steps;
         if (!run.Has(DryRun))
         {
-            var wanted = steps.ToDictionary(static step => step.Partition, static step => step.To);
-
-            // A rewind loses nothing, so a script needs no --yes for it.
-            bool asks = !run.Has(Confirmation.Yes) && (SeekText.Skipped(steps) > 0 || (SeekText.Repeated(steps) > 0 && run.Context.IsInputTerminal));
-            while (asks)
-            {
-                await Confirmation.RequireAsync(run, $"makes {group.Name} {SeekText.EffectOf(steps)}").ConfigureAwait(false);
-                var shown = SeekStep.StakesOf(steps);
-                steps = await seek.ReviewAsync(group.Name, group.IsQueue, wanted).ConfigureAwait(false);
-                asks = SeekStep.StakesOf(steps).Exceed(shown);
-            }
-
-            await seek.ApplyAsync(group.Name, group.IsQueue, wanted).ConfigureAwait(false);
+            steps = await CommitAsync(run, seek, group, steps).ConfigureAwait(false);
         }
 
         string effect = SeekText.EffectOf(steps);
         run.Results.Show(SeekText.ListingOf(steps), isWide: false);
         run.Report(group.Name, run.Has(DryRun) ? $"would {effect}. Nothing was changed" : $"will {effect}");
         return 0;
+    }
+
+    /// <summary>Commits the steps' offsets once the user has agreed, and returns the steps as they were last reviewed.</summary>
+    private async Task<SeekStep[]> CommitAsync(Invocation run, GroupSeek seek, GroupProgress group, SeekStep[] steps)
+    {
+        var wanted = steps.ToDictionary(static step => step.Partition, static step => step.To);
+        await Confirmation.RunAsync(run, () => Task.FromResult(PlanOfSteps()), ApplyAsync).ConfigureAwait(false);
+        return steps;
+
+        // A rewind loses nothing, so a script needs no --yes for it.
+        Plan PlanOfSteps() => Plan.Of($"makes {group.Name} {SeekText.EffectOf(steps)}", SeekStep.StakesOf(steps)) with
+        {
+            DestroysNow = SeekText.Skipped(steps) > 0 || (SeekText.Repeated(steps) > 0 && run.Context.IsInputTerminal),
+        };
+
+        async Task ApplyAsync(Stakes? shown)
+        {
+            if (shown is not null)
+            {
+                steps = await seek.ReviewAsync(group.Name, group.IsQueue, wanted).ConfigureAwait(false);
+                PlanOfSteps().RequireWithin(shown);
+            }
+
+            await seek.ApplyAsync(group.Name, group.IsQueue, wanted).ConfigureAwait(false);
+        }
     }
 
     private SeekTarget TargetOf(Invocation run)

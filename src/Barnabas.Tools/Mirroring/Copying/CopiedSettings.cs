@@ -1,4 +1,5 @@
 using System.Globalization;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Copying;
 using Barnabas.Tools.Mirroring.Clusters;
 
@@ -9,9 +10,7 @@ internal static class CopiedSettings
 {
     public const string SchemasTopic = "_schemas";
     public const string MinInSync = "min.insync.replicas";
-    public const string TombstoneTime = "delete.retention.ms";
 
-    private const string Policy = "cleanup.policy";
     private const string SegmentBytes = "segment.bytes";
     private const long MinSegmentBytes = 1 << 20;
 
@@ -19,7 +18,7 @@ internal static class CopiedSettings
     private const string ForeverMs = "3153600000000";
 
     /// <summary>These are copied even if they are the source's defaults, because ours could delete history on arrival.</summary>
-    private static readonly string[] RetentionKeys = [Policy, "retention.ms", "retention.bytes", TombstoneTime, "min.compaction.lag.ms"];
+    private static readonly string[] RetentionKeys = [Retention.Policy, .. Retention.Limits];
 
     /// <summary>These are only set if the destination's value differs, and if it accepts the source's.</summary>
     private static readonly string[] OptionalKeys =
@@ -31,13 +30,23 @@ internal static class CopiedSettings
 
     public static bool IsOptional(string key, SettingFlags flags) => OptionalKeys.Contains(key) && !flags.Overrides.ContainsKey(key);
 
+    /// <summary>What a topic keeps, as far as a copy can follow it. Whether a topic is tiered is each cluster's own choice.</summary>
+    /// <param name="topic">A source or a copy.</param>
+    /// <param name="copy">Stands in for the delays of compaction that a source hides, or reports as endless.</param>
+    public static Retention RetentionOf(TopicFacts topic, TopicFacts? copy = null) => Retention.Of(key => key switch
+    {
+        Retention.Tiering => null,
+        Retention.CompactionLag or Retention.TombstoneTime when topic.Number(key) is not >= 0 => copy?.Settings.GetValueOrDefault(key),
+        _ => topic.Settings.GetValueOrDefault(key),
+    });
+
     /// <summary>Whether this run or an earlier one has set a key with <c>--config</c>.</summary>
     public static bool Overrides(this MirrorProgress? progress, string key) => progress?.Overridden.Split(',').Contains(key) == true;
 
     /// <summary>Returns null if neither the source nor <paramref name="flags"/> says what the topic must keep.</summary>
     public static SortedDictionary<string, string>? Of(TopicFacts source, SettingFlags flags)
     {
-        SortedDictionary<string, string> settings = new(StringComparer.Ordinal) { ["retention.bytes"] = "-1" };
+        SortedDictionary<string, string> settings = new(StringComparer.Ordinal) { [Retention.Size] = "-1" };
         foreach (var (key, value) in flags.Fallbacks.Where(pair => !source.Settings.ContainsKey(pair.Key)))
         {
             settings[key] = value;
@@ -49,9 +58,9 @@ internal static class CopiedSettings
         }
 
         // Redpanda reports -1 if it never removes tombstones.
-        if (source.Number(TombstoneTime) < 0)
+        if (source.Number(Retention.TombstoneTime) < 0)
         {
-            settings[TombstoneTime] = ForeverMs;
+            settings[Retention.TombstoneTime] = ForeverMs;
         }
 
         // Kafka before 4.0 accepts smaller segments.
@@ -67,10 +76,10 @@ internal static class CopiedSettings
 
         if (source.Name == SchemasTopic)
         {
-            settings[Policy] = "compact";
+            settings[Retention.Policy] = "compact";
         }
 
-        if (!settings.TryGetValue(Policy, out string? policy) || !settings.ContainsKey("retention.ms"))
+        if (!settings.TryGetValue(Retention.Policy, out string? policy) || !settings.ContainsKey(Retention.Time))
         {
             return null;
         }

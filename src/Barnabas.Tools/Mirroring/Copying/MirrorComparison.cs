@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Barnabas.Client;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Tools.Mirroring.Clusters;
@@ -147,22 +148,24 @@ internal sealed class MirrorComparison(MirrorSession session, IMirrorSource sour
     private async Task<MirrorDifference?> FindDeletedAsync(PartitionPair pair, LogComparison logs)
     {
         var (plan, partition, there, here) = pair;
-        var kept = Retention.Of(plan.Source!.Settings.Count > 0 ? plan.Source : plan.Copy!);
-        var keptHere = Retention.Of(plan.Copy!);
+        TopicFacts copy = plan.Copy!;
+        TopicFacts source = plan.Source!.Settings.Count > 0 ? plan.Source : copy;
+        Retention kept = CopiedSettings.RetentionOf(source, copy);
+        Retention keptHere = CopiedSettings.RetentionOf(copy);
         long nowMs = session.Clock.Now.WallMs;
         bool keepsLess = plan is { Action: TopicAction.Copy, Name: not CopiedSettings.SchemasTopic } && keptHere.KeepsLessThan(kept);
-        bool isChosen = IsForStandby && keptHere.Policy == kept.Policy
-            && (pair.Progress.Overrides("retention.ms") || pair.Progress.Overrides("retention.bytes"));
+        bool hasSamePolicy = (copy.IsCompacted, copy.AllowsDeletion) == (source.IsCompacted, source.AllowsDeletion);
+        bool isChosen = IsForStandby && hasSamePolicy && Retention.Limits.Any(key => pair.Progress.Overrides(key));
         string accept = $"or add --accept records:{plan.Name}.";
 
         // The segments differ, so an equal size limit may cut the two logs at different offsets.
-        if (here.Start > there.Start && (keepsLess || kept.Bytes == long.MaxValue) && !(keepsLess && isChosen))
+        if (here.Start > there.Start && (keepsLess || kept.MaxBytes == Retention.Unlimited) && !(keepsLess && isChosen))
         {
-            var inputs = (plan.Copy!.Id, there.Start, here.Start, kept);
+            var inputs = (copy.Id, there.Start, here.Start, kept);
             if (!_deleted.TryGetValue(partition, out var known) || known.Inputs != inputs)
             {
                 long to = Math.Min(here.Start, there.StableEnd);
-                known = (inputs, await logs.FindInSourceAsync(there.Start, to, sinceMs: nowMs - kept.Ms).ConfigureAwait(false));
+                known = (inputs, await logs.FindInSourceAsync(there.Start, to, sinceMs: nowMs - kept.MaxAgeMs).ConfigureAwait(false));
                 _deleted[partition] = known;
             }
 
@@ -178,9 +181,10 @@ internal sealed class MirrorComparison(MirrorSession session, IMirrorSource sour
             return null;
         }
 
-        string settings = $"{plan.Name} keeps fewer records here ({keptHere}) than in the source ({kept}).";
-        bool loses = !isChosen && ((keptHere with { Ms = kept.Ms }).KeepsLessThan(kept)
-            || await logs.OldestInCopyAsync(Math.Max(here.Start, there.Start), here.StableEnd).ConfigureAwait(false) < nowMs - keptHere.Ms);
+        string settings = $"{plan.Name} keeps fewer records here than in the source, because of its {keptHere.LossSince(kept)}. "
+            + $"The copy {keptHere}, and the source {kept}.";
+        bool loses = !isChosen && ((keptHere with { MaxAgeMs = kept.MaxAgeMs }).KeepsLessThan(kept)
+            || await logs.OldestInCopyAsync(Math.Max(here.Start, there.Start), here.StableEnd).ConfigureAwait(false) < nowMs - keptHere.MaxAgeMs);
         string remedy = plan.IsOriginal
             ? "The topic has kept its own settings. If this cluster is a standby, run 'barnabas mirror rejoin --as-standby'. "
                 + "Otherwise correct the topic's settings"

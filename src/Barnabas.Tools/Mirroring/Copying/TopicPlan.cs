@@ -1,3 +1,4 @@
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Copying;
 using Barnabas.Tools.Mirroring.Clusters;
 
@@ -52,7 +53,7 @@ internal sealed record TopicPlan(string Name, TopicFacts? Source, TopicFacts? Co
 
     /// <summary>How long the source keeps a tombstone for certain; null if it removes none.</summary>
     public long? TombstoneMs => (Source is { Settings.Count: > 0 } ? Source : Copy) is { IsCompacted: true } topic
-        && (topic.Number(CopiedSettings.TombstoneTime) ?? TimeSpan.MillisecondsPerDay) is >= 0 and var ms ? ms : null;
+        && (topic.Number(Retention.TombstoneTime) ?? TimeSpan.MillisecondsPerDay) is >= 0 and var ms ? ms : null;
 
     /// <summary>How many partitions to check at once. A fetch returns a whole batch, however little it asks for.</summary>
     public int ChecksAtOnce

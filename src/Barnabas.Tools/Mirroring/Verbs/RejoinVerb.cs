@@ -321,7 +321,7 @@ internal sealed class RejoinVerb : MirrorVerb
         using LostRecords? file = directory is null ? null : new LostRecords(directory, partition, Environment.Sync);
         bool agrees = isInSource && end <= sourceEnd && stableEnd == end;
         bool hasCompactionGaps = false;
-        long keptSinceMs = session.Clock.Now.WallMs - Retention.Of(plan.Copy!).Ms;
+        long keptSinceMs = session.Clock.Now.WallMs - CopiedSettings.RetentionOf(plan.Copy!).MaxAgeMs;
         long lost = 0;
         long older = 0;
         long unexpired = 0;

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
-using Barnabas.Operations.Settings;
+using Barnabas.Metadata.Rules;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;

@@ -57,7 +57,7 @@ internal sealed class DescribeTopicVerb : Tool
             OwnSettings(run, settings),
             await ReadersAsync(run, admin, topic.Name).ConfigureAwait(false));
         run.Results.Show(listing, run.Has(Wide));
-        if (settings.IsSuccess && run.Results.Form != OutputForm.Json && Retention.Of(settings.Value) is { } retention)
+        if (settings.IsSuccess && run.Results.Form != OutputForm.Json && DescribedRetention.Of(settings.Value) is { } retention)
         {
             run.Report(topic.Name, $"{retention}");
             if (RetentionReminder.Of(topic.Name, settings.Value) is { } reminder)

@@ -4,6 +4,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
+using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Settings;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Diagnostics;
@@ -103,7 +104,7 @@ internal sealed class SetTopicVerb : Tool
                 break;
             }
 
-            var shown = Retention.Of(settings.Value);
+            var shown = DescribedRetention.Of(settings.Value);
             var wanted = Retention.Of(key => changes.GetValueOrDefault(key) ?? settings.Value.Find(key)?.Value);
             var removed = changes.Where(static pair => pair.Value is null);
             if (shown == wanted && removed.All(pair => settings.Value.Find(pair.Key)?.Source != ConfigSource.DynamicTopic))
@@ -120,23 +121,17 @@ internal sealed class SetTopicVerb : Tool
     private async Task ChangeAsync(Invocation run, AdminClient admin, string name, Dictionary<string, string?> changes)
     {
         var before = (await KnownTopic.SettingsAsync(run, admin, name).ConfigureAwait(false)).EnsureSuccess();
-        var change = new SettingsChange(ConfigResource.Topic(name), changes);
-        Stake stake = await new RetentionPreview(admin, run.Context.Time, run.Cancellation).OfAsync(change).ConfigureAwait(false);
-        bool endsCompaction = changes.TryGetValue(Retention.Policy, out string? policy)
-            && policy != "compact" && before.Find(Retention.Policy)?.Value == "compact";
-        if ((stake.KeepsLess || endsCompaction) && KnownTopic.WarnIfInternal(run, name))
+        var update = new SettingsUpdate(admin, new SettingsChange(ConfigResource.Topic(name), changes), run.Context.Time, run.Cancellation);
+
+        // With --yes there is no plan that would warn.
+        if (run.Has(Confirmation.Yes) && Retention.Keys.Any(changes.ContainsKey))
         {
-            await Confirmation.RequireAsync(run, $"lets retention delete records of {name}").ConfigureAwait(false);
-        }
-        else if (stake is { KeepsLess: true, Records: not 0 })
-        {
-            string records = stake.Records is { } count ? $"about {Wording.Count(count, "record")}" : "an unknown number of records";
-            await Confirmation.RequireAsync(run, $"can delete {records} of {name}").ConfigureAwait(false);
+            KnownTopic.WarnIfInternal(run, name);
         }
 
         try
         {
-            await change.ApplyAsync(admin, run.Cancellation).ConfigureAwait(false);
+            await Confirmation.RunAsync(run, () => update.PlanAsync(), update.RunAsync).ConfigureAwait(false);
         }
         catch (KafkaException e) when (TopicSettings.Misspelling(e, changes.Keys, before.Entries.Keys.Append(Partitions)) is { } misspelt)
         {
@@ -145,7 +140,9 @@ internal sealed class SetTopicVerb : Tool
 
         run.Results.Tell(changes.Select(pair =>
             $"Set {pair.Key} of {name} to {pair.Value ?? "the default"} (was {before.Find(pair.Key)?.Value ?? "the default"})."));
-        Retention? retention = Retention.Keys.Any(changes.ContainsKey)
+
+        // A retention in words says nothing about the delays of compaction.
+        Retention? retention = Retention.Keys.Except([Retention.CompactionLag, Retention.TombstoneTime]).Any(changes.ContainsKey)
             ? await RetentionAfterAsync(run, admin, name, changes).ConfigureAwait(false)
             : null;
         var values = changes.Select(static pair => $"{pair.Key}={pair.Value ?? "default"}");

@@ -70,7 +70,7 @@ internal static class LogsConfigs
             .Doc("Interval between checks for segments to delete.");
 
     public static readonly ConfigKey<bool> LogKeepLateRecords =
-        Theme.Boolean(Keeping.LateRecordsKey, Low, ClusterWide).Default(true).Internal().ActedOn()
+        Theme.Boolean(Retention.LateRecords, Low, ClusterWide).Default(true).Internal().ActedOn()
             .Doc("Count a record's age from its append if its timestamp is earlier. With false, only timestamps count.");
 
     public static readonly ConfigKey<bool> LogCleanupPaused =
