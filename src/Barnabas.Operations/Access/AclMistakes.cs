@@ -39,9 +39,10 @@ internal sealed class AclMistakes(
         }
 
         string name = principal[UserType.Length..];
+        string? oddity = DistinguishedName.ErrorOfTyped(name) ?? NameMistakes.FindInPrincipal(principal);
         return name is "" ? "The user's name is missing."
             : name != Wildcard && name.Contains('*') ? $"In the user {name}, * is only a character. Name one user, or use * alone for everybody. {wayOut}"
-            : AtEdges("user", name) ?? (DistinguishedName.ErrorOfTyped(name) is { } error ? $"{error} {wayOut}" : null);
+            : AtEdges("user", name) ?? (oddity is null ? null : $"{oddity} {wayOut}");
     }
 
     private static string? InHost(string host, bool matchesRanges)

@@ -33,10 +33,10 @@ internal static class Units
         "mb" => 1_000_000,
         "gb" => 1_000_000_000,
         "tb" => 1_000_000_000_000,
-        "k" or "kib" => 1L << 10,
-        "m" or "mib" => 1L << 20,
-        "g" or "gib" => 1L << 30,
-        "t" or "tib" => 1L << 40,
+        "k" or "ki" or "kib" => 1L << 10,
+        "m" or "mi" or "mib" => 1L << 20,
+        "g" or "gi" or "gib" => 1L << 30,
+        "t" or "ti" or "tib" => 1L << 40,
         _ => null,
     });
 

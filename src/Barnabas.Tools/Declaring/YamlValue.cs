@@ -1,28 +1,52 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
+using Barnabas.Operations;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
-using YamlDotNet.Core;
-using YamlDotNet.Core.Events;
 
 namespace Barnabas.Tools.Declaring;
+
+/// <summary>How a text is written. Without quotes, YAML decides where the text ends.</summary>
+internal enum TextForm
+{
+    /// <summary>In quotes, or no text at all.</summary>
+    Quoted,
+
+    /// <summary>Without quotes, on one line.</summary>
+    Bare,
+
+    /// <summary>Without quotes, on several lines, which YAML has joined.</summary>
+    Joined,
+
+    /// <summary>Without quotes, as one of several items in brackets.</summary>
+    BetweenCommas,
+}
 
 /// <summary>
 /// A node of a YAML file, with its place. A scalar stays text until its reader asks for a type, so a topic may be called <c>no</c>.
 /// Every method throws a <see cref="ToolException"/> that names the file and the line. Immutable.
 /// </summary>
-internal sealed class YamlValue(string place, string name, object? content)
+/// <param name="Path">Of the file.</param>
+/// <param name="Line">Where the node begins, or its key.</param>
+/// <param name="Name">The key under which the node stands.</param>
+/// <param name="Content">A text, a list, a mapping, or null.</param>
+internal sealed partial record YamlValue(string Path, long Line, string Name, object? Content)
 {
-    private const int MaxDepth = 16;
-
     /// <summary>Such as <c>kafka.yaml:12</c>.</summary>
-    public string Place => place;
+    public string Place => $"{Path}:{Line}";
 
-    /// <summary>The key under which the node stands.</summary>
-    public string Name => name;
+    public TextForm Form { get; init; }
 
-    public string Text => content as string ?? throw Expected("one value");
+    /// <summary>The node of <see cref="Name"/>, if this is an entry of a mapping.</summary>
+    public YamlValue? Key { get; init; }
 
-    public IReadOnlyList<YamlValue> Items => content as List<YamlValue> ?? throw Expected("a list, such as [a, b] or []");
+    public bool HasValue => Content is not null;
+
+    public bool IsList => Content is List<YamlValue>;
+
+    public string Text => Content as string ?? throw Expected("one value");
+
+    public IReadOnlyList<YamlValue> Items => Content as List<YamlValue> ?? throw Expected("a list, such as [a, b] or []");
 
     public IEnumerable<YamlValue> Entries => Mapping.Values;
 
@@ -30,110 +54,32 @@ internal sealed class YamlValue(string place, string name, object? content)
     {
         "TRUE" => true,
         "FALSE" => false,
-        _ => throw Error($"{name} is '{Text}': write true or false."),
+        _ => throw Error($"{Name} is '{Text}': write true or false."),
     };
 
-    /// <summary>A setting's text.</summary>
+    /// <summary>A setting's text. A whole number is in digits, as brokers take it.</summary>
     public string Setting => Text is ['0', >= '0' and <= '9', ..]
-        ? throw Error($"{name} is '{Text}', which some programs read as an octal number: leave out the leading zero.")
-        : Text;
+        ? throw Error($"{Name} is '{Text}', which some programs read as an octal number: leave out the leading zero.")
+        : InDigits(Text);
 
-    private OrderedDictionary<string, YamlValue> Mapping => content as OrderedDictionary<string, YamlValue> ?? throw Expected("keys with values, or {}");
+    private OrderedDictionary<string, YamlValue> Mapping =>
+        Content as OrderedDictionary<string, YamlValue> ?? throw Expected("keys with values, or {}");
 
     public YamlValue? this[string key] => Mapping.GetValueOrDefault(key);
 
-    public static YamlValue Parse(string path, string text)
-    {
-        foreach (var (index, line) in text.Split('\n').Index())
-        {
-            if (line.TrimStart(' ').StartsWith('\t') && line.Trim() is [not '#', ..])
-            {
-                throw new ToolException($"{path}:{index + 1}: The line is indented with a tab. YAML needs spaces.");
-            }
-
-            if (line.Split('#', '"', '\'')[0].Contains('\u00A0', StringComparison.Ordinal))
-            {
-                throw new ToolException($"{path}:{index + 1}: The line has a no-break space (U+00A0). Type an ordinary space instead.");
-            }
-        }
-
-        var parser = new Parser(new StringReader(text));
-        Dictionary<AnchorName, object?> anchors = [];
-        try
-        {
-            parser.Consume<StreamStart>();
-            YamlValue? root = parser.TryConsume<DocumentStart>(out _) ? Read("The file", line: null, depth: 0) : null;
-            parser.TryConsume<DocumentEnd>(out _);
-            return parser.Accept<StreamEnd>(out _)
-                ? root ?? throw new ToolException($"{path}:1: The file is empty. Nothing was changed.")
-                : throw new ToolException($"{Here()}: A second document begins here. Give it a file of its own.");
-        }
-        catch (Exception failure) when (failure is YamlException or InvalidOperationException)
-        {
-            // The parser places the file's end behind its last line.
-            long line = Math.Min((failure as YamlException)?.Start.Line ?? parser.Current?.Start.Line ?? 1, text.TrimEnd().Count('\n') + 1);
-            throw new ToolException($"{path}:{line}: This is not valid YAML, or the file is cut off. {failure.Message}");
-        }
-
-        string Here() => $"{path}:{parser.Current!.Start.Line}";
-
-        YamlValue Read(string key, string? line, int depth)
-        {
-            ParsingEvent first = parser.Consume<ParsingEvent>();
-            string at = line ?? $"{path}:{first.Start.Line}";
-            if (depth > MaxDepth || first is NodeEvent { Tag.IsEmpty: false })
-            {
-                throw new ToolException($"{at}: {(depth > MaxDepth ? "The file is nested too deeply." : "Put a value that begins with ! in quotes.")}");
-            }
-
-            object? value = first switch
-            {
-                AnchorAlias alias => anchors.TryGetValue(alias.Value, out object? known)
-                    ? known
-                    : throw new ToolException($"{at}: Put a value that begins with * in quotes, or define its anchor first."),
-                Scalar { Style: ScalarStyle.Plain, Value: "" or "~" or "null" or "Null" or "NULL" } => null,
-                Scalar scalar => scalar.Value,
-                SequenceStart => ReadItems(key, depth + 1),
-                _ => ReadEntries(depth + 1),
-            };
-            if (first is NodeEvent { Anchor.IsEmpty: false } anchored)
-            {
-                anchors[anchored.Anchor] = value;
-            }
-
-            return new YamlValue(at, key, value);
-        }
-
-        List<YamlValue> ReadItems(string key, int depth)
-        {
-            List<YamlValue> items = [];
-            while (!parser.TryConsume<SequenceEnd>(out _))
-            {
-                items.Add(Read($"An item of {key}", line: null, depth));
-            }
-
-            return items;
-        }
-
-        OrderedDictionary<string, YamlValue> ReadEntries(int depth)
-        {
-            OrderedDictionary<string, YamlValue> entries = [];
-            while (!parser.TryConsume<MappingEnd>(out _))
-            {
-                YamlValue key = Read("A key", line: null, depth);
-                if (!entries.TryAdd(key.Text, Read(key.Text, key.Place, depth)))
-                {
-                    throw key.Error($"{key.Text} appears twice. See also {entries[key.Text].Place}.");
-                }
-            }
-
-            return entries;
-        }
-    }
-
-    public ToolException Error(string message) => new($"{place}: {message}");
+    public ToolException Error(string message) => new($"{Place}: {message}");
 
     public YamlValue Require(string key) => this[key] ?? throw Error($"{key} is missing.");
+
+    /// <summary>Whether a key has the value true.</summary>
+    public bool Has(string flag) => this[flag]?.Flag == true;
+
+    /// <summary>This mapping without the keys that begin with a prefix.</summary>
+    public YamlValue Without(string prefix)
+    {
+        var others = Mapping.Where(entry => !entry.Key.StartsWith(prefix, StringComparison.Ordinal));
+        return this with { Content = new OrderedDictionary<string, YamlValue>(others) };
+    }
 
     public YamlValue Only(params string[] keys)
     {
@@ -148,9 +94,10 @@ internal sealed class YamlValue(string place, string name, object? content)
             : $"There is no key '{unknown.Name}': {Suggestion.For(unknown.Name, keys, $"the keys here are {string.Join(", ", keys)}")}");
     }
 
-    public int Number(int min, int max) => int.TryParse(Setting, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max
-        ? number
-        : throw Error($"{name} is '{Text}': write a whole number from {min} to {max}, in digits.");
+    public int Number(int min, int max) =>
+        int.TryParse(Setting, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max
+            ? number
+            : throw Error($"{Name} is '{Text}': write a whole number from {min} to {max}, in digits.");
 
     /// <summary>Gives the node's place to the errors of a reader that knows none.</summary>
     public void Locate(Action read)
@@ -159,12 +106,30 @@ internal sealed class YamlValue(string place, string name, object? content)
         {
             read();
         }
-        catch (Exception failure) when (failure is ToolException or UsageException)
+        catch (Exception failure) when (failure is ToolException or UsageException or OperationException)
         {
             throw Error(failure.Message);
         }
     }
 
+    private static string InDigits(string text)
+    {
+        if (!OtherNotation().IsMatch(text)
+            || !decimal.TryParse(text.Replace("_", ""), NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number)
+            || !decimal.IsInteger(number))
+        {
+            return text;
+        }
+
+        // Helm keeps numbers as doubles, which round Kafka's "no limit" up.
+        const decimal RoundedMaximum = 9.223372036854776e+18m;
+        return (number == RoundedMaximum ? long.MaxValue : number).ToString("F0", CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Matches 604_800_000, 604800000.0 and 6.048e+08. It does not match 60.000, which some people write for 60000.</summary>
+    [GeneratedRegex(@"\A-?(?:[0-9]{1,3}(?:_[0-9]{3})+|[0-9]+\.0|[0-9]+(?:\.[0-9]+)?[eE]\+?[0-9]+)\z")]
+    private static partial Regex OtherNotation();
+
     private ToolException Expected(string what) =>
-        Error(content is null ? $"{name} has no value, or the file is cut off. Write {what}." : $"{name} must be {what}.");
+        Error(HasValue ? $"{Name} must be {what}." : $"{Name} has no value, or the file is cut off. Write {what}.");
 }

@@ -22,6 +22,8 @@ public sealed class AclMistakeTests(Shop shop)
     [InlineData(AclResourceType.Topic, "orders", "user:bob", "user:bob is not a user")]
     [InlineData(AclResourceType.Topic, "orders", "User:dev-*", "* is only a character")]
     [InlineData(AclResourceType.Topic, "orders", "User:", "missing")]
+    [InlineData(AclResourceType.Topic, "orders", "User:User:bob", "twice")]
+    [InlineData(AclResourceType.Topic, "orders", "User:alice,bob", "list")]
     [InlineData(AclResourceType.User, "alice", "User:bob", "Write User:alice")]
     public async Task An_acl_that_would_do_nothing_is_refused_also_among_good_ones(AclResourceType type, string name, string principal, string words)
     {

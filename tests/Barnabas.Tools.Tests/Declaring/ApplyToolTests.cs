@@ -67,6 +67,26 @@ public sealed class ApplyToolTests : IAsyncLifetime
         (await ApplyAsync(await As(TestUser.Admin).RunAsync("export"), "--dry-run", "export")).Succeeded();
     }
 
+    [Fact]
+    public async Task An_export_is_ASCII_and_describes_odd_names_and_values()
+    {
+        (await ApplyAsync("""
+            users: { "a, b": { force: true } }
+            topics: [{ name: short, config: { retention.ms: 168ms } }]
+            acls:
+            - { user: "CN=import,O=Müller \U0001F642 GmbH", topic: payroll, operations: [Read], deny: true }
+            - { user: "User:intern", group: "\u212Aelvin\u2028", operations: [Read], force: true }
+            - { user: "Group:devs", topic: payroll, operations: [Read], force: true }
+            quotas: [{ clientId: "${app}", config: { request_percentage: 5 }, force: true }]
+            """)).Succeeded();
+
+        string export = await As(TestUser.Admin).RunAsync("export");
+
+        Assert.True(System.Text.Ascii.IsValid(export), export);
+        Assert.Contains(@"O=M\u00FCller \U0001F642 GmbH", export);
+        Assert.Equal("Nothing to change.\n", (await ApplyAsync(export, "--dry-run")).Succeeded().Out);
+    }
+
     [Theory]
     [InlineData("config: { retention.ms: 1h }")]
     [InlineData("config: {}")]
