@@ -178,6 +178,9 @@ public record ConsumerOptions : ClientOptions
     /// <summary>Replaces the decompression of batches, for a consumer that runs within a node's limits.</summary>
     internal Fetching.FetchedRecords.BatchOpener? OpenBatch { get; init; }
 
+    /// <summary>Hears that a response lacks offsets before the given one, which compaction has removed. Called on any thread.</summary>
+    internal Action<TopicPartition, long>? OnCompacted { get; init; }
+
     internal AutoOffsetReset ResetOf(TopicPartition partition, ResetCause cause) =>
         ResetPolicy?.PlaceOf(partition, cause) ?? AutoOffsetReset;
 

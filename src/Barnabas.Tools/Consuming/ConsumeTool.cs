@@ -116,7 +116,8 @@ internal sealed class ConsumeTool : Tool
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         ConsumerOptions options = await OptionsAsync(run).ConfigureAwait(false);
         var missed = new MissedRecords(run.Context.Error, promised: null);
-        await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(options with { ResetPolicy = missed });
+        var compacted = new CompactedRanges(missed, run.Cancellation);
+        await using var consumer = new KafkaConsumer<byte[]?, byte[]?>(options with { ResetPolicy = missed, OnCompacted = compacted.Note });
         var topic = await KnownTopic.DescribeAsync(run, admin, run.Get(Topic)).ConfigureAwait(false);
         int partitionCount = topic.Partitions.Length;
         TopicPartition[] partitions = KnownTopic.PartitionsOf(topic, run.Get(Partition));
@@ -153,14 +154,23 @@ internal sealed class ConsumeTool : Tool
         };
         try
         {
-            if (isLatest)
+            LatestRecords? latest = isLatest ? new LatestRecords(matches, MaxBytesOf(run)) : null;
+            Action<List<ConsumerRecord<byte[]?, byte[]?>>> take = latest is null
+                ? records => Print(run, formatter, records)
+                : records => records.ForEach(latest.Add);
+            await ReadAsync(run, consumer, reader, range, take).ConfigureAwait(false);
+
+            // The other runs promise no state of the present, or leave the rest to a later run.
+            if (until is null && !Follows(run) && !run.Has(Last) && !run.Has(Group))
             {
-                Print(run, formatter, await FindLatestAsync(run, reader, missed, range, matches).ConfigureAwait(false));
+                await compacted.ReadOnAsync(consumer, reader, range, take).ConfigureAwait(false);
             }
-            else
+
+            // A missed record may be a tombstone, so no latest value is printed before the range is known to be complete.
+            missed.RequireNone();
+            if (latest is not null)
             {
-                await ReadAsync(run, consumer, reader, range, records => Print(run, formatter, records)).ConfigureAwait(false);
-                missed.RequireNone();
+                PrintLatest(run, formatter, latest);
             }
 
             if (run.Has(Filter) && matcher is { HasMatched: false })
@@ -284,23 +294,18 @@ internal sealed class ConsumeTool : Tool
             : formatter;
     }
 
-    /// <summary>A missed record may be a tombstone, so nothing is printed before the range is known to be complete.</summary>
-    private async Task<IEnumerable<ConsumerRecord<byte[]?, byte[]?>>> FindLatestAsync(
-        Invocation run, RangeReader reader, MissedRecords missed, ConsumeRange range, Predicate<ConsumerRecord<byte[]?, byte[]?>> matches)
+    private long MaxBytesOf(Invocation run) => run.Get(MaxMemory) is not { } size
+        ? LatestRecords.DefaultMaxBytes
+        : Units.Bytes(size) ?? throw new UsageException($"{MaxMemory.Name} is '{size}': write a size such as 2GiB.");
+
+    private void PrintLatest(Invocation run, IRecordFormatter formatter, LatestRecords latest)
     {
-        long maxBytes = run.Get(MaxMemory) is not { } size
-            ? LatestRecords.DefaultMaxBytes
-            : Units.Bytes(size) ?? throw new UsageException($"{MaxMemory.Name} is '{size}': write a size such as 2GiB.");
-        var latest = new LatestRecords(matches, maxBytes);
-        reader.Start(range.Starts);
-        await reader.ReadAsync(range.Ends, records => records.ForEach(latest.Add)).ConfigureAwait(false);
-        missed.RequireNone();
         foreach (string note in latest.Notes())
         {
             run.Context.Error.WriteLine(note);
         }
 
-        return latest.Values().Take(int.CreateSaturating(run.Get(Count) ?? long.MaxValue));
+        Print(run, formatter, latest.Values().Take(int.CreateSaturating(run.Get(Count) ?? long.MaxValue)));
     }
 
     private async Task ReadAsync(
@@ -311,7 +316,7 @@ internal sealed class ConsumeTool : Tool
         Action<List<ConsumerRecord<byte[]?, byte[]?>>> print)
     {
         string topic = run.Get(Topic);
-        reader.Room = run.Get(Count) ?? long.MaxValue;
+        reader.Room = run.Has(Latest) ? long.MaxValue : run.Get(Count) ?? long.MaxValue;
         if (run.Has(Group))
         {
             consumer.Subscribe([topic]);

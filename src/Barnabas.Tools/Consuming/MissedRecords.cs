@@ -13,7 +13,7 @@ internal sealed class MissedRecords(TextWriter error, ConsumeRange? promised) : 
     private readonly ConcurrentQueue<PositionReset> _resets = new();
     private bool _isIncomplete;
 
-    /// <summary>May be set until the consumer is given its partitions.</summary>
+    /// <summary>May be set before the consumer is given partitions to read.</summary>
     public ConsumeRange? Promised { get; set; } = promised;
 
     public override void OnReset(PositionReset reset)

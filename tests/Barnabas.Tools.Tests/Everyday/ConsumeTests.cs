@@ -3,6 +3,8 @@ namespace Barnabas.Tools.Tests.Everyday;
 [Slow]
 public sealed class ConsumeTests : Workstation
 {
+    protected override Dictionary<string, string> BrokerSettings => new() { ["log.cleaner.backoff.ms"] = "100" };
+
     [Theory]
     [InlineData("--last 3", "3 2 1")]
     [InlineData("--last 0", "")]
@@ -108,6 +110,40 @@ public sealed class ConsumeTests : Workstation
     }
 
     [Fact]
+    public async Task An_export_reads_on_if_compaction_replaces_its_records_meanwhile()
+    {
+        await File.WriteAllTextAsync(Path.Combine(Home, "small"), "fetch.max.bytes=1000\nmax.partition.fetch.bytes=1000\nmax.poll.records=1");
+        await Kafka.CreateTopicAsync("prices", 1, ("cleanup.policy", "compact"), ("segment.ms", "100"), ("min.cleanable.dirty.ratio", "0"));
+        await using var producer = Kafka.CreateProducer<string, string>();
+        string[] keys = [.. Enumerable.Range(0, 40).Select(static number => $"k{number}")];
+        await WriteAsync(keys, new string('x', 200_000));
+        using var pipe = new HeldPipe();
+        var export = RunAsync("consume prices --until end --command-config ~/small", [], pipe);
+        await pipe.Reached.Task.WaitAsync(TimeSpan.FromMinutes(1));
+
+        await WriteAsync(keys[20..], "new");
+        await Kafka.UntilAsync(IsCompactedAsync, "compaction has removed the first records of these keys");
+        pipe.Opened.Set();
+
+        Assert.Superset(keys.ToHashSet(), (await export).Succeeded().Lines.Select(static line => line.Split(' ')[0]).ToHashSet());
+
+        async Task WriteAsync(string[] some, string value)
+        {
+            foreach (string key in some)
+            {
+                await producer.SendAsync(new("prices", key, $"{key} {value}"));
+            }
+        }
+
+        async Task<bool> IsCompactedAsync(CancellationToken cancellation)
+        {
+            // Only a write closes the active segment.
+            await WriteAsync(["filler"], "");
+            return await LinesAsync("consume prices --offset 20 --count 1") is ["k20 new"];
+        }
+    }
+
+    [Fact]
     public async Task Only_a_group_commits_and_goes_on_where_it_ended()
     {
         await LinesAsync("produce orders", "a");
@@ -133,6 +169,8 @@ public sealed class ConsumeTests : Workstation
             {
                 throw new TimeoutException("The pipe was never opened.");
             }
+
+            Write(buffer.ToArray(), 0, buffer.Length);
         }
     }
 }

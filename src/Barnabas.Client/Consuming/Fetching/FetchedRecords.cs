@@ -72,7 +72,13 @@ internal sealed class FetchedRecords
         Position? end = null;
         while (batches.MoveNext())
         {
-            end = FetchedBatch.Of(batches.Current).After;
+            RecordBatchHeader batch = batches.Current;
+            if (options.OnCompacted is { } onCompacted && batch.NextOffset - (end?.Offset ?? asked.Offset) > batch.RecordCount)
+            {
+                onCompacted(asked.Partition, batch.NextOffset);
+            }
+
+            end = FetchedBatch.Of(batch).After;
         }
 
         if (end is not { } after)
