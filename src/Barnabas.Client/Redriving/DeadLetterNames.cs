@@ -18,8 +18,16 @@ internal static class DeadLetterNames
 
     public static string EarlierGroupOf(string topic) => EarlierGroupPrefix + topic;
 
-    public static bool IsRedriveGroup(string group) =>
-        group.EndsWith(GroupSuffix, StringComparison.Ordinal) || group.StartsWith(EarlierGroupPrefix, StringComparison.Ordinal);
+    /// <summary>The dead-letter topic whose redrives a group remembers, or null for any other group.</summary>
+    public static string? TopicOfGroup(string group)
+    {
+        if (group.EndsWith(GroupSuffix, StringComparison.Ordinal))
+        {
+            return group[..^GroupSuffix.Length];
+        }
+
+        return group.StartsWith(EarlierGroupPrefix, StringComparison.Ordinal) ? group[EarlierGroupPrefix.Length..] : null;
+    }
 
     /// <summary>Whether a record without a key and a value is a broker's dead letter that only says where the failed record is.</summary>
     public static bool MeanNoCopy(IEnumerable<string> headers) => headers.Contains("__dlq.errors.offset")

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Offsets;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Consuming.Fetching;
@@ -42,14 +41,21 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     /// <summary>Decompresses each batch, and may refuse it before a record is copied. Null for the consumer's own way.</summary>
     public FetchedRecords.BatchOpener? OpenBatch { get; init; }
 
+    /// <summary>For a run: the <see cref="RedrivePlan.IsCut"/> of its plan. If null, a run that reaches its limit counts as cut.</summary>
+    public bool? IsCut { get; init; }
+
     /// <summary>The number of records whose transactions have committed. It stays valid after a failure.</summary>
     public long Copied { get; private set; }
 
     /// <summary>Reads the chosen records, up to the present end of the topic. Changes nothing.</summary>
     public async Task<RedrivePlan> PlanAsync(CancellationToken cancellation)
     {
-        RedrivePlan plan = new(topic);
-        PartitionState[] partitions = await FindAsync(isStable: false, cancellation).ConfigureAwait(false);
+        DeadLetterPartition[] partitions = await FindAsync(isStable: false, cancellation).ConfigureAwait(false);
+        RedrivePlan plan = new(topic)
+        {
+            ContinuesRepeat = partitions.Any(partition => ResumesAt(partition) is not null),
+            Offline = [.. partitions.Where(IsLeftOut).Select(static partition => partition.Index)],
+        };
         long began = options.Time.GetTimestamp(), bytes = 0;
         await foreach (var (record, from, isChosen) in ReadAsync(partitions, ends: null, cancellation).ConfigureAwait(false))
         {
@@ -75,14 +81,19 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
             }
         }
 
+        if (!plan.IsCut && !Choice.IsPartial)
+        {
+            // The markers after a partition's last record must not count as waiting for good.
+            Array.ForEach([.. plan.Ends.Keys], index => plan.Ends[index] = partitions[index].End);
+        }
+
         // A choice that cannot be remembered is refused before anything is sent.
         _ = OffsetsOf(partitions);
         return plan;
     }
 
     /// <summary>What has been put back of each partition.</summary>
-    public async Task<IEnumerable<RedriveProgress>> ProgressAsync(CancellationToken cancellation) =>
-        (await FindAsync(isStable: false, cancellation).ConfigureAwait(false)).Select(static partition => partition.Progress);
+    public Task<DeadLetterPartition[]> ProgressAsync(CancellationToken cancellation) => FindAsync(isStable: false, cancellation);
 
     /// <summary>Checks that a topic exists and that the user may write to it.</summary>
     /// <exception cref="KafkaException">Records cannot be put there.</exception>
@@ -120,9 +131,15 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         await producer.InitTransactionsAsync(cancellation).ConfigureAwait(false);
 
         // Only now are the offsets final: an earlier redrive is fenced, and its last transaction has ended.
-        PartitionState[] partitions = await FindAsync(isStable: true, cancellation).ConfigureAwait(false);
+        DeadLetterPartition[] partitions = await FindAsync(isStable: true, cancellation).ConfigureAwait(false);
         List<DeadLetter> batch = [];
         long batchBytes = 0, bytes = 0;
+        bool hasReachedEnds = true;
+        if (Choice.StartsOver)
+        {
+            ForgetRepeat(partitions);
+        }
+
         await foreach (var (record, from, isChosen) in ReadAsync(partitions, ends, cancellation).ConfigureAwait(false))
         {
             if (!isChosen || LacksCopy(record))
@@ -132,6 +149,7 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
 
             if (Copied + batch.Count >= Limit.Records || bytes >= Limit.Bytes)
             {
+                hasReachedEnds = false;
                 break;
             }
 
@@ -139,6 +157,7 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
             long size = SizeOf(record);
             if (batch.Count == RecordsPerTransaction || batchBytes + size > BytesPerTransaction)
             {
+                NoteRepeat(batch, partitions);
                 await CopyAsync(producer, batch, target, partitions).ConfigureAwait(false);
                 batchBytes = 0;
             }
@@ -150,7 +169,29 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
             (batchBytes, bytes) = (batchBytes + size, bytes + size);
         }
 
+        bool isCut = IsCut ?? (Copied + batch.Count >= Limit.Records || bytes >= Limit.Bytes);
+        if (hasReachedEnds && !isCut && !partitions.Any(IsLeftOut))
+        {
+            ForgetRepeat(partitions);
+        }
+        else
+        {
+            NoteRepeat(batch, partitions);
+        }
+
+        DeadLetterPartition[] planned = [.. partitions.Where(partition => Choice.Includes(partition.Index) && ends.ContainsKey(partition.Index))];
+        if (hasReachedEnds && !Choice.IsPartial)
+        {
+            Array.ForEach(planned, partition => partition.Progress.Add(0, Math.Min(ends[partition.Index], partition.End)));
+        }
+
         await CopyAsync(producer, batch, target, partitions).ConfigureAwait(false);
+        if (Array.Find(planned, IsLeftOut) is { } lost)
+        {
+            throw new KafkaException(
+                ErrorCode.LeaderNotAvailable,
+                $"The redrive has put back {Copied} records, but none of {lost.Progress.Partition}, whose leader cannot be reached. Run it again later.");
+        }
     }
 
     /// <summary>Sends a record in place of one dead letter, which then counts as put back.</summary>
@@ -163,7 +204,12 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         KafkaProducer<byte[]?, byte[]?> producer, (int Partition, long Offset) letter, Func<Task<RecordMetadata>> send, CancellationToken cancellation)
     {
         await producer.InitTransactionsAsync(cancellation).ConfigureAwait(false);
-        PartitionState[] partitions = await FindAsync(isStable: true, cancellation).ConfigureAwait(false);
+        DeadLetterPartition[] partitions = await FindAsync(isStable: true, cancellation).ConfigureAwait(false);
+        if (partitions.ElementAtOrDefault(letter.Partition) is { IsOffline: true })
+        {
+            throw new KafkaException(ErrorCode.LeaderNotAvailable, $"The leader of partition {letter.Partition} of {topic} cannot be reached.");
+        }
+
         if (partitions.ElementAtOrDefault(letter.Partition) is not { } found || letter.Offset < found.First || letter.Offset >= found.End)
         {
             throw new KafkaException(ErrorCode.OffsetOutOfRange, $"Partition {letter.Partition} of {topic} has no committed offset {letter.Offset}.");
@@ -186,7 +232,7 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         record is { Key: null, Value: null } && DeadLetterNames.MeanNoCopy(record.Headers.Select(static header => header.Key));
 
     /// <summary>Repeats the offsets of partitions that have not changed, which keeps them from expiring.</summary>
-    private static Dictionary<TopicPartition, OffsetAndMetadata> OffsetsOf(PartitionState[] partitions) => partitions
+    private static Dictionary<TopicPartition, OffsetAndMetadata> OffsetsOf(DeadLetterPartition[] partitions) => partitions
         .Select(static partition => partition.Progress)
         .Where(static progress => progress.IsUsed)
         .ToDictionary(static progress => progress.Partition, static progress => progress.Save());
@@ -198,14 +244,39 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     private static long SizeOf(DeadLetter record) =>
         (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0) + record.Headers.Sum(static header => 2L + header.Key.Length + (header.Value?.Length ?? 0));
 
+    private bool IsLeftOut(DeadLetterPartition partition) => partition.IsOffline && Choice.Includes(partition.Index);
+
+    /// <summary>The offset at which this repeat has stopped before; null if it begins anew, or is no repeat.</summary>
+    private long? ResumesAt(DeadLetterPartition partition) =>
+        Choice is { Again: true, StartsOver: false } && partition.Progress.Repeat is var (id, next) && id == Choice.RepeatId ? next : null;
+
+    /// <summary>Lets the batch's transaction store how far a repeat has come.</summary>
+    private void NoteRepeat(List<DeadLetter> batch, DeadLetterPartition[] partitions)
+    {
+        if (Choice.Again)
+        {
+            long id = Choice.RepeatId;
+            batch.ForEach(record => partitions[record.Partition].Progress.Repeat = (id, record.Offset + 1));
+        }
+    }
+
+    private void ForgetRepeat(DeadLetterPartition[] partitions)
+    {
+        foreach (var partition in partitions.Where(partition => Choice.Again && partition.Progress.Repeat?.Id == Choice.RepeatId))
+        {
+            partition.Progress.Repeat = null;
+        }
+    }
+
     /// <summary>Copies a batch in one transaction, and empties it.</summary>
-    private async Task CopyAsync(KafkaProducer<byte[]?, byte[]?> producer, List<DeadLetter> batch, string target, PartitionState[] partitions)
+    private async Task CopyAsync(KafkaProducer<byte[]?, byte[]?> producer, List<DeadLetter> batch, string target, DeadLetterPartition[] partitions)
     {
         if (batch.Count == 0)
         {
             return;
         }
 
+        List<Task> copies = [];
         try
         {
             await using var transaction = producer.BeginTransaction();
@@ -213,15 +284,18 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
             // The offsets go first, so that nothing is written for a user who may not commit them.
             await transaction.SendOffsetsAsync(OffsetsOf(partitions), new(Id)).ConfigureAwait(false);
             CompressionCodec codec = CodecOf(batch.MaxBy(SizeOf)!);
-            var copies = batch.Select(
-                record => new ProducerRecord<byte[]?, byte[]?>(target, null, null, record.Key, record.Value, new Headers(record.Headers)));
-            await Task.WhenAll(copies.Select(copy => ((ICopyingProducer)producer).CopyAsync(copy, codec, CancellationToken.None)))
-                .ConfigureAwait(false);
+            foreach (DeadLetter record in batch)
+            {
+                var copy = new ProducerRecord<byte[]?, byte[]?>(target, null, null, record.Key, record.Value, new Headers(record.Headers));
+                copies.Add(((ICopyingProducer)producer).CopyAsync(copy, codec, CancellationToken.None));
+            }
+
+            await Task.WhenAll(copies).ConfigureAwait(false);
             await transaction.CommitAsync().ConfigureAwait(false);
         }
         catch (KafkaException failure)
         {
-            throw failure.Told($"The redrive stopped at offset {batch[0].Offset} of {batch[0].TopicPartition}, after {Copied} records: {failure.Message}");
+            throw RedriveFailure.Of(failure, batch, copies, Copied);
         }
 
         Copied += batch.Count;
@@ -233,14 +307,15 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     /// dead letters without a copy leave no holes in the progress.
     /// </summary>
     private async IAsyncEnumerable<(DeadLetter Record, long From, bool IsChosen)> ReadAsync(
-        PartitionState[] partitions, IReadOnlyDictionary<int, long>? ends, [EnumeratorCancellation] CancellationToken cancellation)
+        DeadLetterPartition[] partitions, IReadOnlyDictionary<int, long>? ends, [EnumeratorCancellation] CancellationToken cancellation)
     {
         (TopicPartition Partition, long Start, long End)[] ranges =
         [
             .. from state in partitions
                let id = state.Progress.Partition
                let end = Math.Min(state.End, ends?.GetValueOrDefault(id.Partition) ?? long.MaxValue)
-               let range = Choice.Narrow(id.Partition, Choice.Again ? state.First : state.Progress.Start, end)
+               let start = Choice.Again ? Math.Max(state.First, ResumesAt(state) ?? 0) : state.Progress.Start
+               let range = Choice.Narrow(id.Partition, start, end)
                select (id, range.Start, range.End),
         ];
         long[] froms = Array.ConvertAll(ranges, static range => range.Start);
@@ -257,60 +332,10 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
     }
 
     /// <summary>With <paramref name="isStable"/>, waits for the offsets of an open transaction.</summary>
-    private async Task<PartitionState[]> FindAsync(bool isStable, CancellationToken cancellation)
+    private async Task<DeadLetterPartition[]> FindAsync(bool isStable, CancellationToken cancellation)
     {
-        int count = (await DescribeAsync(topic, cancellation).ConfigureAwait(false)).Partitions.Length;
-        TopicPartition[] partitions = [.. Enumerable.Range(0, count).Select(index => new TopicPartition(topic, index))];
-        var (committed, earlier) = await CommittedAsync(partitions, isStable, cancellation).ConfigureAwait(false);
-        var first = await ListAsync(OffsetSpec.Earliest).ConfigureAwait(false);
-        var last = await ListAsync(OffsetSpec.Latest).ConfigureAwait(false);
-        long expiredMs = (options.Time.GetUtcNow() - RedrivePlan.OffsetRetention).ToUnixTimeMilliseconds();
-        return Array.ConvertAll(partitions, partition =>
-        {
-            RedriveProgress progress = (committed.GetValueOrDefault(partition) ?? earlier.GetValueOrDefault(partition)) is { } offset
-                ? RedriveProgress.Of(partition, offset)
-                : new RedriveProgress(partition) { UnknownBeforeMs = Math.Max(expiredMs, 0) };
-            progress.Add(0, Math.Max(first[partition].Offset, earlier.GetValueOrDefault(partition)?.Offset ?? 0));
-            return new PartitionState(first[partition].Offset, last[partition].Offset, progress);
-        });
-
-        async Task<IReadOnlyDictionary<TopicPartition, ListedOffset>> ListAsync(OffsetSpec spec) => (await admin.ListOffsetsAsync(
-            partitions.ToDictionary(static partition => partition, _ => spec),
-            new() { IsolationLevel = IsolationLevel.ReadCommitted },
-            cancellation).ConfigureAwait(false)).EnsureSuccess();
-    }
-
-    /// <summary>The tools of release 0.9 have another group, and may still run between two redrives of this release.</summary>
-    private async Task<(Dictionary<TopicPartition, OffsetAndMetadata> Own, Dictionary<TopicPartition, OffsetAndMetadata> Earlier)> CommittedAsync(
-        TopicPartition[] partitions, bool isStable, CancellationToken cancellation)
-    {
-        try
-        {
-            return (await OfGroupAsync(Id).ConfigureAwait(false), await OfEarlierReleaseAsync().ConfigureAwait(false));
-        }
-        catch (KafkaException refused) when (refused.Code == ErrorCode.GroupAuthorizationFailed)
-        {
-            throw refused.Told($"A redrive needs the Read permission on the group {Id}, which remembers its progress.");
-        }
-
-        async Task<Dictionary<TopicPartition, OffsetAndMetadata>> OfEarlierReleaseAsync()
-        {
-            try
-            {
-                return await OfGroupAsync(DeadLetterNames.EarlierGroupOf(topic)).ConfigureAwait(false);
-            }
-            catch (KafkaException refused) when (refused.Code == ErrorCode.GroupAuthorizationFailed)
-            {
-                // That group lies outside the user's prefix, so this user has not run a redrive with it.
-                return [];
-            }
-        }
-
-        async Task<Dictionary<TopicPartition, OffsetAndMetadata>> OfGroupAsync(string group)
-        {
-            var found = await admin.ListConsumerGroupOffsetsAsync(group, partitions, new() { RequireStable = isStable }, cancellation).ConfigureAwait(false);
-            return found.EnsureSuccess().Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Key, static pair => pair.Value!);
-        }
+        TopicDescription described = await DescribeAsync(topic, cancellation).ConfigureAwait(false);
+        return await new RedriveLedger(admin, options.Time, topic).FindAsync(described, isStable, cancellation).ConfigureAwait(false);
     }
 
     private async Task<TopicDescription> DescribeAsync(string name, CancellationToken cancellation)
@@ -333,7 +358,4 @@ internal sealed class Redrive(IAdminClient admin, AdminOptions options, string t
         // A poll copies all its records before any of them counts towards the limit.
         MaxPollRecords = 1,
     });
-
-    /// <summary>A partition's first offset, its last stable offset, and what has been put back.</summary>
-    private sealed record PartitionState(long First, long End, RedriveProgress Progress);
 }

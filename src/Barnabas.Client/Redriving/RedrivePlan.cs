@@ -42,6 +42,12 @@ internal sealed class RedrivePlan(string topic)
     /// <summary>Whether the limit of the plan was reached, so that more records may wait behind its ends.</summary>
     public bool IsCut { get; set; }
 
+    /// <summary>Whether the plan leaves out the records that the same repeat has sent before it stopped early.</summary>
+    public bool ContinuesRepeat { get; init; }
+
+    /// <summary>The chosen partitions that are left out, because their leaders cannot be reached.</summary>
+    public int[] Offline { get; init; } = [];
+
     /// <summary>The number of records by their failure and by the topic that their headers name, the most frequent first.</summary>
     public IEnumerable<(string Failure, string Topic, long Records)> Kinds =>
         _kinds.OrderByDescending(static kind => kind.Value).Select(static kind => (kind.Key.Failure, kind.Key.Topic, kind.Value));

@@ -7,7 +7,7 @@ namespace Barnabas.Client.Redriving;
 
 /// <summary>
 /// Which offsets of one partition no longer wait to be put back: all before the committed offset, and the ranges in that offset's
-/// metadata. Later releases read the metadata, so its format must not change. Owned by one redrive.
+/// metadata. Later releases read the metadata, so its format may only grow at its end. Owned by one redrive.
 /// </summary>
 internal sealed class RedriveProgress(TopicPartition partition)
 {
@@ -16,8 +16,13 @@ internal sealed class RedriveProgress(TopicPartition partition)
 
     private const int MaxRanges = 50_000;
 
-    /// <summary>Base64 follows. It holds deflated varints: a time, the number of ranges, and each range's distance and length.</summary>
+    /// <summary>
+    /// Base64 follows. It holds deflated varints: a time, the number of ranges, and each range's distance and length. After those,
+    /// <see cref="RepeatMark"/> may announce the id and the next offset of an unfinished repeat.
+    /// </summary>
     private const string Prefix = "barnabas-sent ";
+
+    private const byte RepeatMark = 1;
 
     private static readonly Comparer<(long From, long To)> ByEnd =
         Comparer<(long From, long To)>.Create(static (one, other) => one.To.CompareTo(other.To));
@@ -35,6 +40,17 @@ internal sealed class RedriveProgress(TopicPartition partition)
 
     /// <summary>Records from before this time may have been put back by a redrive whose offsets have expired. 0 if there are none.</summary>
     public long UnknownBeforeMs
+    {
+        get;
+        set
+        {
+            field = value;
+            _saved = null;
+        }
+    }
+
+    /// <summary>Where a repeat goes on that has stopped early. Its records were all put back before, so the ranges cannot tell.</summary>
+    public (long Id, long Next)? Repeat
     {
         get;
         set
@@ -70,6 +86,14 @@ internal sealed class RedriveProgress(TopicPartition partition)
 
     public bool Contains(long offset) => offset < Start || (FirstEndingFrom(offset + 1) is var at && at < _ranges.Count && _ranges[at].From <= offset);
 
+    /// <summary>How many of the offsets from <paramref name="first"/> to before <paramref name="end"/> still wait.</summary>
+    public long CountWaiting(long first, long end)
+    {
+        long from = Math.Max(first, Start);
+        long sent = _ranges.Sum(range => Math.Max(0, Math.Min(range.To, end) - Math.Max(range.From, from)));
+        return Math.Max(0, end - from) - sent;
+    }
+
     public void Add(long from, long to)
     {
         int first = FirstEndingFrom(from), last = first;
@@ -102,7 +126,8 @@ internal sealed class RedriveProgress(TopicPartition partition)
     /// <exception cref="KafkaException">The ranges do not fit into the metadata.</exception>
     public OffsetAndMetadata Save()
     {
-        _saved ??= new OffsetAndMetadata(Start, _ranges.Count == 0 && UnknownBeforeMs == 0 ? "" : Prefix + Convert.ToBase64String(Write()));
+        bool isPlain = _ranges.Count == 0 && UnknownBeforeMs == 0 && Repeat is null;
+        _saved ??= new OffsetAndMetadata(Start, isPlain ? "" : Prefix + Convert.ToBase64String(Write()));
         return _ranges.Count <= MaxRanges && _saved.Metadata.Length <= MaxMetadata ? _saved : throw new KafkaException(
             ErrorCode.OffsetMetadataTooLarge,
             $"The chosen records of {partition} are too scattered to remember which were put back. Choose fewer, or put back all that wait.");
@@ -125,6 +150,11 @@ internal sealed class RedriveProgress(TopicPartition partition)
             _ranges.Add(from > end && to > from && left <= MaxRanges ? (from, to) : throw new InvalidDataException());
             end = to;
         }
+
+        if (reader.BaseStream.ReadByte() == RepeatMark)
+        {
+            Repeat = (reader.Read7BitEncodedInt64(), reader.Read7BitEncodedInt64());
+        }
     }
 
     private byte[] Write()
@@ -140,6 +170,13 @@ internal sealed class RedriveProgress(TopicPartition partition)
                 writer.Write7BitEncodedInt64(from - end);
                 writer.Write7BitEncodedInt64(to - from);
                 end = to;
+            }
+
+            if (Repeat is var (id, next))
+            {
+                writer.Write(RepeatMark);
+                writer.Write7BitEncodedInt64(id);
+                writer.Write7BitEncodedInt64(next);
             }
         }
 

@@ -3,6 +3,7 @@ using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Errors;
+using Barnabas.Client.Redriving;
 using Barnabas.Operations.Lag;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
@@ -49,10 +50,13 @@ internal static class GroupApi
         bool hasStopped = group is { State: GroupState.Empty, IsSimple: false };
         var places = partitions.Select(partition => GroupPlace.Of(name, partition.Id, partition.Leader, positions[partition.Id], hasStopped));
         LagAges ages = await call.Session.Ages.Watch.LookAsync(name == MirrorProgress.Group ? [] : [.. places.OfType<GroupPlace>()], call.Aborted);
+        var serviceDeadLetters = await DeadLetterCounts.OfServiceAsync(call, await call.SurveyAsync(), name, read.Select(static id => id.Topic));
         var silent = new SilentMembers(group.Members);
         return new Fields
         {
             ["time"] = nowMs,
+            ["redriveOf"] = DeadLetterNames.TopicOfGroup(name),
+            ["serviceDeadLetters"] = serviceDeadLetters,
             ["ageGap"] = ages.Gap,
             ["reason"] = GroupPosition.NamesOf(GroupPosition.ReasonsOf(positions.Values)),
 

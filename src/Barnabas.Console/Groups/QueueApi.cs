@@ -1,7 +1,6 @@
 using System.Net;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
-using Barnabas.Client.Redriving;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
@@ -18,11 +17,14 @@ internal static class QueueApi
     {
         var (report, notes) = await AskLeadersAsync(call, "");
         Survey survey = await call.SurveyAsync();
+        var ofServices = await Task.WhenAll(
+            from queue in survey.Groups.All
+            where queue.IsQueue
+            select DeadLetterCounts.OfServiceAsync(call, survey, queue.Name, (queue.Lags ?? []).Select(static lag => lag.Topic)));
         return new Fields
         {
             ["notes"] = notes,
-            ["serviceDeadLetters"] = survey.Groups.All.Where(static group => group.IsQueue)
-                .SelectMany(group => ServiceDeadLetters(survey, group.Name, (group.Lags ?? []).Select(static lag => lag.Topic))),
+            ["serviceDeadLetters"] = ofServices.SelectMany(static topics => topics),
             ["queues"] =
                 from queue in report?.Queues ?? []
                 group queue by queue.Group into partitions
@@ -54,6 +56,7 @@ internal static class QueueApi
         var partitions = await GroupApi.PartitionsAsync(call, [.. offsets.Keys, .. share.Members.SelectMany(static member => member.Assignment)]);
         await call.Session.Brokers.FindBoundsAsync(partitions);
         Survey survey = await call.SurveyAsync();
+        TopicFacts? letters = survey.Find(deadLetters.Topic ?? "");
         return new Fields
         {
             ["time"] = time.GetUtcNow().ToUnixTimeMilliseconds(),
@@ -64,10 +67,9 @@ internal static class QueueApi
             ["coordinator"] = share.Coordinator.Id,
             ["members"] = GroupApi.MembersOf(share),
             ["deadLetterTopic"] = deadLetters.Topic,
-            ["deadLetterRecords"] = deadLetters.Topic is { Length: > 0 } name
-                ? survey.Find(name)?.Total(static partition => partition.End - partition.Start)
-                : null,
-            ["serviceDeadLetters"] = ServiceDeadLetters(survey, share.GroupId, partitions.Select(static partition => partition.Topic)),
+            ["deadLetterRecords"] = letters?.Total(static partition => partition.End - partition.Start),
+            ["deadLettersWaiting"] = letters is null ? null : await DeadLetterCounts.WaitingAsync(call, survey, letters),
+            ["serviceDeadLetters"] = await DeadLetterCounts.OfServiceAsync(call, survey, share.GroupId, partitions.Select(static one => one.Topic)),
             ["deadLetterWarning"] = deadLetters.Warning,
             ["partitions"] =
                 from partition in partitions
@@ -114,18 +116,6 @@ internal static class QueueApi
 
         outcomes.EnsureSuccess();
     }
-
-    /// <summary>A queue service writes its dead letters itself, so the brokers know nothing of them. The topics' names give them away.</summary>
-    private static IEnumerable<Fields> ServiceDeadLetters(Survey survey, string groupId, IEnumerable<string> sources) => sources.Distinct()
-        .SelectMany(source => DeadLetterNames.TopicsOf(source, groupId))
-        .Select(name => survey.Find(name))
-        .OfType<TopicFacts>()
-        .Select(topic => new Fields
-        {
-            ["group"] = groupId,
-            ["topic"] = topic.Name,
-            ["records"] = topic.Total(static partition => partition.End - partition.Start),
-        });
 
     /// <summary>Returns what the leaders report, or null, and a note for each part that is missing.</summary>
     private static async Task<(HistoryReport? Report, string[] Notes)> AskLeadersAsync(ApiCall call, string group)

@@ -8,7 +8,9 @@ namespace Barnabas.WebConsole.Records;
 /// <param name="Records">The selection.</param>
 /// <param name="Search">Its filter, partition, start and end count.</param>
 /// <param name="Again">Whether records that were put back before are taken too.</param>
-internal sealed record DeadLetterChoice(DeadLetterChoice.Place[]? Records = null, RecordQuery? Search = null, bool Again = false)
+/// <param name="StartsOver">Whether a repeat that has stopped early begins at its first record again.</param>
+internal sealed record DeadLetterChoice(
+    DeadLetterChoice.Place[]? Records = null, RecordQuery? Search = null, bool Again = false, bool StartsOver = false)
 {
     private const int MaxSelected = 10_000;
 
@@ -19,7 +21,13 @@ internal sealed record DeadLetterChoice(DeadLetterChoice.Place[]? Records = null
             throw new Refusal($"A selection may have at most {MaxSelected} records. Use a filter.");
         }
 
-        var choice = new RedriveChoice { Offsets = Records?.ToLookup(static one => one.Partition, static one => one.Offset), Again = Again };
+        var choice = new RedriveChoice
+        {
+            Offsets = Records?.ToLookup(static one => one.Partition, static one => one.Offset),
+            Again = Again && Search is not { OnlyWaiting: true },
+            StartsOver = StartsOver,
+            Conditions = string.Join('\n', Records?.Select(static one => $"{one.Partition}:{one.Offset}").Order(StringComparer.Ordinal).ToArray() ?? []),
+        };
         if (Search is not { } search)
         {
             return choice;
@@ -34,6 +42,7 @@ internal sealed record DeadLetterChoice(DeadLetterChoice.Place[]? Records = null
         return choice with
         {
             Partition = search.Partition,
+            Conditions = $"{choice.Conditions}\n{search.Partition} {search.From} {search.At} {search.Until} {search.Filter}",
             Matches = record => record.Offset >= search.FirstOffset && search.Covers(record.Timestamp) && matcher.Matches(record),
         };
     }

@@ -21,7 +21,7 @@ internal static class LatestApi
         SearchScope scope = await RecordApi.PrepareAsync(call, query, budget);
         PartitionFacts[] all = scope.Topic.Partitions;
         List<string> notes = [];
-        var ranges = query.Rest is { } unread ? scope.Continue(unread, maxPerPartition: 1) : await StableRangesAsync(call, scope, notes);
+        var ranges = query.Rest is { } unread ? scope.Continue(unread, maxPerPartition: 1) : await StableRangesAsync(call, query, scope, notes);
 
         await call.Memory.GrowAsync((long)SeenKeys.BytesPerKey * SeenKeys.CountIn(query.Seen), call.Aborted);
         var memory = new ReadMemory(call.Memory, call.Aborted);
@@ -33,34 +33,35 @@ internal static class LatestApi
                let reader = new PartitionReader(call, partition, LocalLog.Of(call.Node, partition, budget), schemas, budget, memory)
                select (reader, range),
         ];
-        return await budget.RunAsync(call.Owner, ReadPage, call.Aborted);
-
-        Fields ReadPage()
+        WaitingLetters? waiting = await WaitingLetters.ForAsync(call, query, all.Length);
+        var (search, seen, rest, saved) = await budget.RunAsync(call.Owner, ReadPage, call.Aborted);
+        rest = [.. rest, .. await scope.ReadOnAsync(call, search.Finished, isCommitted: true)];
+        call.Memory.ForceResize(saved.Length + search.Values.Sum(static record => record.Weight));
+        return new Fields
         {
-            var seen = new SeenKeys(query.Seen);
-            var search = new LatestSearch(query, filter, new RecordView(schemas) { PartitionCount = all.Length }, seen, memory);
-            OffsetRange[] rest = search.Run(partitions, budget, scope.Gaps);
-            byte[] saved = seen.Save();
-            call.Memory.ForceResize(saved.Length + search.Values.Sum(static record => record.Weight));
-            return new Fields
-            {
-                ["records"] = search.Values,
-                ["rest"] = rest,
-                ["seen"] = saved,
-                ["bytesRead"] = partitions.Sum(static one => one.Reader.BytesRead),
-                ["gaps"] = scope.Gaps,
-                ["lost"] = scope.Lost,
-                ["replaced"] = search.Replaced,
-                ["notes"] = notes.Concat(NotesOf(search, seen)),
-                ["meaning"] = filter.Meaning,
-                ["unreadable"] = search.Unreadable,
-                ["keyLimit"] = seen.Room == 0 ? SeenKeys.MaxKeys : null,
-            };
+            ["records"] = search.Values,
+            ["rest"] = rest,
+            ["seen"] = saved,
+            ["bytesRead"] = partitions.Sum(static one => one.Reader.BytesRead),
+            ["gaps"] = scope.Gaps,
+            ["lost"] = scope.Lost,
+            ["replaced"] = search.Replaced,
+            ["notes"] = notes.Concat(NotesOf(search, seen)),
+            ["meaning"] = filter.Meaning,
+            ["unreadable"] = search.Unreadable,
+            ["keyLimit"] = seen.Room == 0 ? SeenKeys.MaxKeys : null,
+        };
+
+        (LatestSearch, SeenKeys, OffsetRange[], byte[]) ReadPage()
+        {
+            var keys = new SeenKeys(query.Seen);
+            var page = new LatestSearch(query, filter, new RecordView(schemas) { PartitionCount = all.Length }, keys, memory, waiting);
+            return (page, keys, page.Run(partitions, budget, scope.Gaps), keys.Save());
         }
     }
 
     /// <summary>Ends each partition where a consumer with read_committed would wait.</summary>
-    private static async Task<IEnumerable<OffsetRange>> StableRangesAsync(ApiCall call, SearchScope scope, List<string> notes)
+    private static async Task<IEnumerable<OffsetRange>> StableRangesAsync(ApiCall call, RecordQuery query, SearchScope scope, List<string> notes)
     {
         PartitionFacts[] partitions = scope.Reached;
 
@@ -83,7 +84,7 @@ internal static class LatestApi
                     + "Its keys may have newer values there.");
             }
 
-            ranges.Add(scope.From(partition, 0) with { High = Math.Min(stable, partition.End!.Value) });
+            ranges.Add(SearchScope.AsFirstPass(scope.From(partition, 0) with { High = Math.Min(stable, partition.End!.Value) }, query));
         }
 
         return ranges;

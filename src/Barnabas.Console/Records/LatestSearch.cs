@@ -10,7 +10,7 @@ namespace Barnabas.WebConsole.Records;
 /// Finds one page of the keys' latest values. It reads backwards and never skips an offset, so a search that
 /// stops early lacks keys, but has no value that its own partition has replaced. Owned by one call.
 /// </summary>
-internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, RecordView view, SeenKeys seen, ReadMemory memory)
+internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, RecordView view, SeenKeys seen, ReadMemory memory, WaitingLetters? letters)
 {
     public const int PageSize = 200;
 
@@ -30,6 +30,9 @@ internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, Recor
 
     public bool HasKeylessRecords { get; private set; }
 
+    /// <summary>The ranges that this page has read to their ends.</summary>
+    public List<OffsetRange> Finished { get; } = [];
+
     private bool IsFull => Values.Count >= PageSize || _bytes >= MaxBytes || seen.Room == 0;
 
     /// <summary>Returns what is left to read. A partition that cannot be read is added to <paramref name="gaps"/>, and stays unread.</summary>
@@ -47,7 +50,7 @@ internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, Recor
         {
             try
             {
-                Enqueue(next.Reader, Step(next.Reader, next.Unread));
+                Enqueue(next.Reader, Step(next.Reader, next.Unread).After(next.Reader));
             }
             catch (Exception e) when (e is InvalidRecordsException or KafkaException { Code: not ErrorCode.TopicAuthorizationFailed })
             {
@@ -65,6 +68,10 @@ internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, Recor
             if (unread.Low < unread.High)
             {
                 waiting.Enqueue((reader, unread), -unread.Time ?? double.MinValue);
+            }
+            else
+            {
+                Finished.Add(unread);
             }
         }
     }
@@ -124,7 +131,8 @@ internal sealed class LatestSearch(RecordQuery query, RecordFilter filter, Recor
             return;
         }
 
-        Verdict verdict = record.HasValue ? filter.Judge(view) : Verdict.No;
+        bool isInScope = record.HasValue && letters?.Contains(partition, record, transaction: null) != false;
+        Verdict verdict = isInScope ? filter.Judge(view) : Verdict.No;
         FoundRecord? value = verdict == Verdict.Yes ? FoundRecord.Of(partition, view, transaction: null, query) with { KeyId = $"{key:x}" } : null;
         window.Add(new LatestWindow.Entry(key, record.Offset, record.Timestamp, value, verdict == Verdict.Unknown ? $"{view.WhyUnreadable}" : null));
     }

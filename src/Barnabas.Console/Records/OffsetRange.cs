@@ -7,5 +7,11 @@ namespace Barnabas.WebConsole.Records;
 /// <param name="Time">The timestamp that reading has reached, which decides the order in which partitions are read.</param>
 /// <param name="Window">How many offsets the next step backwards covers.</param>
 /// <param name="TopicId">Reveals a topic that was created again between two pages.</param>
+/// <param name="Pass">Null for a range that is read only once, whatever compaction has removed.</param>
 internal readonly record struct OffsetRange(
-    int Partition, long Low, long High, double? Time = null, int Window = RecordSearch.PageSize, Guid? TopicId = null);
+    int Partition, long Low, long High, double? Time = null, int Window = RecordSearch.PageSize, Guid? TopicId = null, ReadPass? Pass = null)
+{
+    /// <summary>The same range, with what its reader has learnt about compaction.</summary>
+    public OffsetRange After(PartitionReader reader) =>
+        reader.HasMetCompaction && Pass is { } pass ? this with { Pass = pass with { IsCompacted = true } } : this;
+}

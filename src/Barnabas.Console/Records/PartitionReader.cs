@@ -40,6 +40,9 @@ internal sealed class PartitionReader(
 
     public long BytesRead { get; private set; }
 
+    /// <summary>Whether an offset that was to be read has neither a record nor a marker.</summary>
+    public bool HasMetCompaction { get; private set; }
+
     /// <summary>A short page wastes little of the budget, and a long search wakes up seldom.</summary>
     private int StepBytes => (int)Math.Clamp(BytesRead, FetchBytes, MaxStepBytes);
 
@@ -66,6 +69,7 @@ internal sealed class PartitionReader(
             // A broker also responds without records while it downloads them, or throttles that.
             if (from >= (isStable ? data.LastStableOffset : data.HighWatermark) || (waitMs == 0 && !IsRemote(from)))
             {
+                HasMetCompaction |= !isStable;
                 return isStable ? Fetch(from, until, visit, isStable: false) : until;
             }
 
@@ -147,6 +151,7 @@ internal sealed class PartitionReader(
             string? transaction = aborted.Contains(batch) ? "aborted" : !isStable && batch.Attributes.IsTransactional ? Undecided : null;
             if (batch.Attributes.IsControl)
             {
+                HasMetCompaction |= batch.BaseOffset > next;
                 aborted.End(batch.ProducerId);
             }
             else
@@ -154,11 +159,20 @@ internal sealed class PartitionReader(
                 using var records = memory.Open(data.Records.Memory.Slice(batches.Position, batch.SizeInBytes));
                 foreach (ref readonly var record in records)
                 {
-                    if (record.Offset >= next && record.Offset < until && !visit(record, transaction))
+                    if (record.Offset < next || record.Offset >= until)
                     {
-                        return record.Offset + 1;
+                        continue;
+                    }
+
+                    HasMetCompaction |= record.Offset > next;
+                    next = record.Offset + 1;
+                    if (!visit(record, transaction))
+                    {
+                        return next;
                     }
                 }
+
+                HasMetCompaction |= Math.Min(batch.NextOffset, until) > next;
             }
 
             next = Math.Max(next, batch.NextOffset);

@@ -6,7 +6,7 @@ namespace Barnabas.WebConsole.Records;
 
 /// <summary>Finds the matching records of one partition, forwards or backwards, in bounded steps. Owned by one search.</summary>
 internal sealed class PartitionScan(
-    PartitionReader reader, OffsetRange range, RecordFilter filter, RecordView view, RecordQuery query, ReadMemory memory)
+    PartitionReader reader, OffsetRange range, RecordFilter filter, RecordView view, RecordQuery query, ReadMemory memory, WaitingLetters? waiting)
 {
     private const int MaxHeldBytes = 512 << 10;
 
@@ -56,7 +56,7 @@ internal sealed class PartitionScan(
         (_unreadableBeforeStep, _unreadableInStep, _unreadableDropped) = (Unreadable, 0, 0);
         try
         {
-            _unread = _isBackward ? StepBack() : StepForward();
+            _unread = (_isBackward ? StepBack() : StepForward()).After(reader);
         }
         catch
         {
@@ -109,7 +109,8 @@ internal sealed class PartitionScan(
     private void Consider(in Record record, string? transaction)
     {
         view.MoveTo(record);
-        switch (query.Covers(record.Timestamp) ? filter.Judge(view) : Verdict.No)
+        bool isInScope = query.Covers(record.Timestamp) && waiting?.Contains(_unread.Partition, record, transaction) != false;
+        switch (isInScope ? filter.Judge(view) : Verdict.No)
         {
             case Verdict.Yes:
                 var found = FoundRecord.Of(_unread.Partition, view, transaction, query);

@@ -20,6 +20,7 @@ internal static class RecordApi
         SearchScope scope = await PrepareAsync(call, query, budget);
         PartitionFacts[] all = scope.Topic.Partitions;
         OffsetRange[] ranges = query.Rest is { } rest ? scope.Continue(rest, maxPerPartition: 2) : await scope.BeginAsync(call, query);
+        WaitingLetters? waiting = await WaitingLetters.ForAsync(call, query, all.Length);
         var view = new RecordView(schemas) { PartitionCount = all.Length };
 
         // The previous page of a tail has been sent.
@@ -30,15 +31,16 @@ internal static class RecordApi
             .. from range in ranges
                let partition = Pick(all, range.Partition)
                let reader = new PartitionReader(call, partition, LocalLog.Of(call.Node, partition, budget), schemas, budget, memory)
-               select new PartitionScan(reader, range, filter, view, query, memory),
+               select new PartitionScan(reader, waiting?.Narrow(range) ?? range, filter, view, query, memory, waiting),
         ];
         var records = scans.All(static scan => scan.IsDone)
             ? []
             : await budget.RunAsync(call.Owner, () => RecordSearch.Run(scans, budget, scope.Gaps, query.PageSize, isTail), call.Aborted);
         call.Memory.ForceResize(records.Sum(static record => record.Weight));
+        var rests = scans.ToLookup(static scan => scan.IsDone, static scan => scan.Rest);
         return new(
             records,
-            [.. scans.Where(static scan => !scan.IsDone).Select(static scan => scan.Rest)],
+            [.. rests[false], .. await scope.ReadOnAsync(call, rests[true], isCommitted: false)],
             scope.Reached.ToDictionary(static partition => partition.Index, static partition => partition.End!.Value),
             scans.Sum(static scan => scan.BytesRead),
             scope.Gaps)

@@ -27,6 +27,12 @@ internal sealed record RecordQuery
     /// <summary>See <see cref="Operations.Filters.RecordFilter"/>.</summary>
     public string Filter { get; set; } = "";
 
+    /// <summary>In a dead-letter topic: leaves out the records that no redrive would take.</summary>
+    public bool OnlyWaiting { get; init; }
+
+    /// <summary>Asks for large pages, so that a download keeps up with a topic that is being written.</summary>
+    public bool IsBulk { get; init; }
+
     /// <summary>Whether the beginning of each key, value and header is enough.</summary>
     public bool Preview { get; init; }
 
@@ -53,7 +59,12 @@ internal sealed record RecordQuery
     internal long FirstOffset => From == Origin.Offset ? At : 0;
 
     /// <summary>A tail that goes on may fill the whole list of the page.</summary>
-    internal int PageSize => After is null ? RecordSearch.PageSize : RecordSearch.TailSize;
+    internal int PageSize => this switch
+    {
+        { After: not null } => RecordSearch.TailSize,
+        { IsBulk: true } => RecordSearch.BulkSize,
+        _ => RecordSearch.PageSize,
+    };
 
     /// <summary>Timestamps need not ascend, so offsets alone cannot tell whether a record is within the times of the query.</summary>
     public bool Covers(long timestamp) => new TimeSlice(From == Origin.Time ? At : null, Until).Covers(timestamp);

@@ -7,7 +7,7 @@ namespace Barnabas.WebConsole.Records;
 /// <summary>Merges partitions by timestamp into one page, until the page is full or its time or memory is used up. Stateless.</summary>
 internal static class RecordSearch
 {
-    public const int PageSize = 50, TailSize = 200;
+    public const int PageSize = 50, TailSize = 200, BulkSize = 1000;
 
     private const int MaxBytes = 4 << 20;
 

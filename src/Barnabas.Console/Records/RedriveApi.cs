@@ -21,10 +21,12 @@ internal sealed class RedriveApi
 
     /// <summary>The offsets of each partition that no longer wait.</summary>
     public static async Task<object> ProgressAsync(ApiCall call) =>
-        from progress in await new Redrive(call.Admin, call.Session.Options, call["topic"]).ProgressAsync(call.Aborted)
+        from partition in await new Redrive(call.Admin, call.Session.Options, call["topic"]).ProgressAsync(call.Aborted)
+        let progress = partition.Progress
         select new Fields
         {
-            ["partition"] = progress.Partition.Partition,
+            ["partition"] = partition.Index,
+            ["waiting"] = partition.Waiting,
             ["start"] = progress.Start,
             ["ranges"] = progress.Ranges.Select(static range => new object[] { range.From, range.To }),
             ["unknownBefore"] = progress.UnknownBeforeMs,
@@ -34,7 +36,9 @@ internal sealed class RedriveApi
     {
         List<string> warnings = [];
         DeadLetterChoice choice = call.HasBody ? await call.ReadAsync<DeadLetterChoice>() : new DeadLetterChoice();
-        return await InTurnAsync(call, choice.For(call, warnings.Add), async redrive => Describe(await redrive.PlanAsync(call.Aborted), warnings));
+        return await InTurnAsync(call, choice.For(call, warnings.Add), isCut: null, PlanAsync);
+
+        async Task<object> PlanAsync(Redrive redrive) => Describe(await redrive.PlanAsync(call.Aborted), warnings);
     }
 
     /// <summary>Takes the topic, the choice and the ends that the user saw in the preview.</summary>
@@ -44,13 +48,13 @@ internal sealed class RedriveApi
 
         // The preview has shown the filter's warnings.
         RedriveChoice choice = (confirmed.Choice ?? new DeadLetterChoice()).For(call, static _ => { });
-        return await InTurnAsync(call, choice, async redrive =>
+        return await InTurnAsync(call, choice, confirmed.IsCut, async redrive =>
         {
             bool isStopped = false;
             call.Action.Done = () => redrive.Copied;
             try
             {
-                await redrive.RunAsync(confirmed.Ends, confirmed.Target, call.Aborted);
+                await redrive.RunAsync(confirmed.Ends, confirmed.Target.Trim(), call.Aborted);
             }
             catch (OperationCanceledException) when (call.Action.IsStopped && redrive.Copied > 0)
             {
@@ -62,12 +66,13 @@ internal sealed class RedriveApi
         });
     }
 
-    private async Task<object> InTurnAsync(ApiCall call, RedriveChoice choice, Func<Redrive, Task<object>> work)
+    private async Task<object> InTurnAsync(ApiCall call, RedriveChoice choice, bool? isCut, Func<Redrive, Task<object>> work)
     {
         var memory = new ReadMemory(call.Memory, call.Aborted);
         Redrive redrive = new(call.Admin, call.Session.Options, call["topic"])
         {
             Choice = choice,
+            IsCut = isCut,
             Limit = (MaxRecords, MaxBytes),
             MaxSearch = MaxSearch,
             OpenBatch = (batch, _) => Open(memory, batch),
@@ -114,6 +119,8 @@ internal sealed class RedriveApi
             ["repeated"] = plan.Repeated,
             ["withoutCopy"] = plan.WithoutCopy,
             ["isCut"] = plan.IsCut,
+            ["continuesRepeat"] = plan.ContinuesRepeat,
+            ["offline"] = plan.Offline,
             ["kinds"] = kinds,
             ["warnings"] = warnings,
         };
@@ -139,5 +146,5 @@ internal sealed class RedriveApi
         }
     }
 
-    internal sealed record Confirmation(string Target, Dictionary<int, long> Ends, DeadLetterChoice? Choice = null);
+    internal sealed record Confirmation(string Target, Dictionary<int, long> Ends, DeadLetterChoice? Choice = null, bool? IsCut = null);
 }

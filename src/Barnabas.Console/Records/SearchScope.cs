@@ -1,5 +1,7 @@
+using Barnabas.Operations.Records;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
@@ -17,7 +19,7 @@ internal sealed class SearchScope(TopicFacts topic, PartitionFacts[] reached)
 
     public List<string> Gaps { get; } = [];
 
-    /// <summary>Those of the gaps whose records were deleted between two calls.</summary>
+    /// <summary>Those of the gaps that no later call can fill.</summary>
     public List<string> Lost { get; } = [];
 
     public static async Task<SearchScope> FindAsync(ApiCall call, RecordQuery query)
@@ -74,11 +76,45 @@ internal sealed class SearchScope(TopicFacts topic, PartitionFacts[] reached)
             }
             else
             {
-                ranges.Add(range);
+                ranges.Add(query.From == RecordQuery.Origin.Newest ? range : AsFirstPass(range, query));
             }
         }
 
         return [.. ranges];
+    }
+
+    /// <summary>Lets a range be read on, unless the query ends at a time: a record that has replaced another would be too new.</summary>
+    public static OffsetRange AsFirstPass(OffsetRange range, RecordQuery query) =>
+        query.Until is null ? range with { Pass = new ReadPass(range.High) } : range;
+
+    /// <summary>The ranges that <see cref="ReadingOn"/> adds after those that have just been read to their ends.</summary>
+    public async Task<List<OffsetRange>> ReadOnAsync(ApiCall call, IEnumerable<OffsetRange> finished, bool isCommitted)
+    {
+        OffsetRange[] compacted = [.. finished.Where(static range => range.Pass is { IsCompacted: true })];
+
+        // The leaders' responses arrive on several threads.
+        long?[] ends = new long?[topic.Partitions.Length];
+        var partitions = compacted.Select(range => topic.Partitions[range.Partition]);
+        await call.Session.Brokers.ListOffsetsAsync(partitions, BrokerCalls.Latest, (one, offset) => ends[one.Index] = offset, isCommitted);
+        List<OffsetRange> further = [];
+        foreach (OffsetRange range in compacted)
+        {
+            ReadPass pass = range.Pass!.Value;
+            if (ends[range.Partition] is not { } end)
+            {
+                Lose($"Partition {range.Partition} is compacted, and its leader cannot be reached, so keys may be missing.");
+            }
+            else if (end > pass.End && pass.Number >= ReadingOn.MaxPasses)
+            {
+                Lose(ReadingOn.Overtaken(range.Partition));
+            }
+            else if (end > pass.End)
+            {
+                further.Add(new OffsetRange(range.Partition, pass.End, end, TopicId: topic.Id, Pass: new ReadPass(end, pass.Number + 1)));
+            }
+        }
+
+        return further;
     }
 
     /// <summary>What is left of the ranges of the previous page.</summary>
@@ -93,10 +129,15 @@ internal sealed class SearchScope(TopicFacts topic, PartitionFacts[] reached)
         long start = Math.Min(RecordApi.Pick(topic.Partitions, range.Partition).Start ?? 0, range.High), low = Math.Max(range.Low, 0);
         if (start > low)
         {
-            Lost.Add($"Partition {range.Partition} has lost {Wording.Count(start - low, "offset")} from {low} on, deleted before the search got there.");
-            Gaps.Add(Lost[^1]);
+            Lose($"Partition {range.Partition} has lost {Wording.Count(start - low, "offset")} from {low} on, deleted before the search got there.");
         }
 
         return range with { Low = Math.Max(low, start) };
+    }
+
+    private void Lose(string gap)
+    {
+        Lost.Add(gap);
+        Gaps.Add(gap);
     }
 }

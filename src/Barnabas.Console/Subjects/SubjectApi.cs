@@ -135,13 +135,15 @@ internal static class SubjectApi
         var registry = new UserRegistry(call);
         string subject = $"/subjects/{UserRegistry.Segment(call["subject"])}";
         Draft draft = await call.ReadAsync<Draft>();
+        var before = await registry.FindAsync<StoredVersion>($"{subject}/versions/latest");
         int id = (await registry.SendAsync<Registered>("POST", $"{subject}/versions", draft)).Id;
         var latest = await registry.FindAsync<StoredVersion>($"{subject}/versions/latest");
         int? version = latest is null || latest.Id == id
             ? latest?.Version
             : (await registry.FindAsync<Referrer[]>($"/schemas/ids/{id}/versions?subject={UserRegistry.Segment(call["subject"])}"))
                 ?.LastOrDefault(use => use.Subject == latest.Subject)?.Version;
-        return new Fields { ["id"] = id, ["version"] = version, ["latestVersion"] = latest?.Version };
+        bool isNew = before is null || version > before.Version;
+        return new Fields { ["id"] = id, ["version"] = version, ["latestVersion"] = latest?.Version, ["isNew"] = isNew };
     }
 
     /// <summary>Deletes a version, or without that parameter the subject.</summary>

@@ -30,7 +30,10 @@ internal sealed record GroupFacts(string Name)
     public string? Reason => Lags is null ? null : GroupPosition.NamesOf(Reasons);
 
     /// <summary>Whether the offsets only record the progress of a mirror or of redrives, so that no consumer is behind.</summary>
-    public bool IsBookmark => Name == MirrorProgress.Group || DeadLetterNames.IsRedriveGroup(Name);
+    public bool IsBookmark => Name == MirrorProgress.Group || RedriveOf is not null;
+
+    /// <summary>The dead-letter topic whose redrives the group remembers.</summary>
+    public string? RedriveOf { get; } = DeadLetterNames.TopicOfGroup(Name);
 
     internal LagReasons Reasons { get; set; }
 

@@ -27,7 +27,7 @@ internal sealed class RedriveTool : Tool
         "--bootstrap-server localhost:9092 --topic orders.billing.dead-letter --filter key=order-17 --execute",
     ];
 
-    internal override IEnumerable<Option> Options => [.. Connection.All, Topic, To, Filter, Records, Again, Registry, IncludeOld, DryRun, Execute];
+    internal override IEnumerable<Option> Options => [.. Connection.All, Topic, To, Filter, Records, Again, StartOver, Registry, IncludeOld, DryRun, Execute];
 
     private Connection Connection { get; }
 
@@ -44,6 +44,8 @@ internal sealed class RedriveTool : Tool
 
     private Option<bool> Again { get; } = Flags.Switch("--again", "Also takes records that were put back before, so they are handled once more.");
 
+    private Option<bool> StartOver { get; } = Flags.Switch("--start-over", "With --again, does not continue the same repeat where it has stopped.");
+
     private Option<string?> Registry { get; } =
         Flags.Text("--schema-registry", "url", "Decodes records for --filter (default: the cluster's registry).");
 
@@ -57,6 +59,11 @@ internal sealed class RedriveTool : Tool
     {
         string topic = run.Require(Topic);
         run.RequireOneOf(DryRun, Execute);
+        if (run.Has(StartOver) && !run.Has(Again))
+        {
+            throw new UsageException($"{StartOver.Name} needs {Again.Name}.");
+        }
+
         var options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         await using AdminClient admin = new(options);
         using ToolRegistry? registry = !run.Has(Filter)
@@ -66,32 +73,22 @@ internal sealed class RedriveTool : Tool
         RedrivePlan plan = await redrive.PlanAsync(run.Cancellation).ConfigureAwait(false);
         Show(run, plan);
         ReportLeftOut(run, plan, redrive.Choice);
+        if (plan.Records > 0)
+        {
+            await PutBackAsync(run, redrive, plan).ConfigureAwait(false);
+        }
+
+        if (plan.Offline is not [])
+        {
+            throw new ToolException($"Left out the dead letters of {Wording.Count(plan.Offline.Length, "partition")} without a reachable leader: "
+                + $"{string.Join(", ", plan.Offline)}. Run the command again when 'barnabas topics describe {topic}' shows their leaders.");
+        }
+
         if (plan.Records == 0)
         {
             run.Results.Tell($"No {(redrive.Choice.IsPartial ? "chosen " : "")}records of {topic} are waiting to be put back.");
-            return 0;
         }
 
-        string target = TargetOf(run, plan);
-        if (run.Has(DryRun))
-        {
-            await redrive.CheckTargetAsync(target, run.Cancellation).ConfigureAwait(false);
-            run.Results.Tell($"--execute would put {Wording.Count(plan.Records, "record")} into {target}.");
-            return 0;
-        }
-
-        try
-        {
-            await redrive.RunAsync(plan.Ends, target, run.Cancellation).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested)
-        {
-            string advice = run.Has(Again) ? $"With {Again.Name}, the next run repeats them." : "Run the command again to continue.";
-            run.Context.Error.WriteLine($"Stopped after {Wording.Count(redrive.Copied, "record")}. {advice}");
-            throw;
-        }
-
-        run.Results.Tell($"Put {Wording.Count(redrive.Copied, "record")} into {target}.");
         return 0;
     }
 
@@ -116,6 +113,11 @@ internal sealed class RedriveTool : Tool
 
     private static void ReportLeftOut(Invocation run, RedrivePlan plan, RedriveChoice choice)
     {
+        if (plan.ContinuesRepeat)
+        {
+            run.Context.Error.WriteLine("The same repeat has stopped early before, so this one continues there. --start-over begins at its first record.");
+        }
+
         if (choice.Offsets?.Sum(static offsets => offsets.Count()) - plan.Records - plan.WithoutCopy is > 0 and long missing)
         {
             run.Context.Error.WriteLine(
@@ -128,6 +130,30 @@ internal sealed class RedriveTool : Tool
                 + "The __dlq.errors headers say where to find the original.";
             run.Context.Error.WriteLine(plan.Records > 0 ? message : throw new ToolException(message));
         }
+    }
+
+    private async Task PutBackAsync(Invocation run, Redrive redrive, RedrivePlan plan)
+    {
+        string target = TargetOf(run, plan);
+        if (run.Has(DryRun))
+        {
+            await redrive.CheckTargetAsync(target, run.Cancellation).ConfigureAwait(false);
+            run.Results.Tell($"--execute would put {Wording.Count(plan.Records, "record")} into {target}.");
+            return;
+        }
+
+        try
+        {
+            await redrive.RunAsync(plan.Ends, target, run.Cancellation).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (run.Cancellation.IsCancellationRequested)
+        {
+            string advice = run.Has(StartOver) ? $"To continue, run the command without {StartOver.Name}." : "Run the command again to continue.";
+            run.Context.Error.WriteLine($"Stopped after {Wording.Count(redrive.Copied, "record")}. {advice}");
+            throw;
+        }
+
+        run.Results.Tell($"Put {Wording.Count(redrive.Copied, "record")} into {target}.");
     }
 
     private RedriveChoice ChoiceOf(Invocation run, ToolRegistry? registry)
@@ -145,6 +171,8 @@ internal sealed class RedriveTool : Tool
                 : null,
             Matches = run.Has(Filter) ? matcher.Matches : null,
             Again = run.Has(Again),
+            StartsOver = run.Has(StartOver),
+            Conditions = string.Join('\n', [.. run.All(Filter), .. run.All(Records)]),
         };
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Records;
 using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
@@ -74,21 +75,29 @@ public sealed class DeadLetterScreenTests(ShopInBrowser shop)
             $"POST records?topic={Target}",
             new { key = "order-5"u8.ToArray(), value = "", deadLetter = new { topic = DeadLetters, partition = 0, offset = 5 } });
         await PutBackAsync("1 record");
+        await tab.MissAsync("Clear the selection");
 
         await tab.FillAsync("Filter", ".id>=2");
-        await tab.PressAsync("Search");
         await tab.PressAsync("Redrive");
         await tab.SeeAsync("2 records will be copied");
         await tab.InspectAsync("redrive-filtered");
         await producer.SendAsync(Letter(6) with { Topic = DeadLetters });
         await PutBackAsync("2 records");
-        await tab.MissAsync("Waiting");
+        await tab.SeeAsync("Only those that wait (2)");
 
         await producer.SendAsync(new(Target, "end", ""));
         Assert.Equal(["order-1", "order-5", "order-2", "order-3", "order-4"], await handling);
         await tab.OpenSectionAsync("Groups");
-        await tab.SeeAsync($"{DeadLetters}.barnabas-redrive");
+        await tab.SeeAsync($"{DeadLetters}.barnabas-redrive Redrive progress");
         await tab.SeeAsync("Total lag 0");
+        await tab.FollowAsync($"{DeadLetters}.barnabas-redrive");
+        await tab.SeeAsync("This group has no consumers, and no lag.");
+        await tab.InspectAsync("redrive-group");
+        await tab.PressAsync("Delete group");
+        await tab.SeeAsync("the next redrive sends those a second time");
+        await Assertions.Expect(tab.Page.Locator("dialog button.danger")).ToBeDisabledAsync();
+        await tab.FillAsync("Type the dead-letter topic's name to confirm", DeadLetters);
+        await tab.ConfirmAsync("Delete");
 
         async Task PutBackAsync(string records)
         {
@@ -96,6 +105,66 @@ public sealed class DeadLetterScreenTests(ShopInBrowser shop)
             await tab.SeeAsync($"Copied {records} to {Target}.");
             await tab.ConfirmAsync("Close");
         }
+    }
+
+    [Fact]
+    public async Task Every_button_uses_the_selection_that_the_list_shows()
+    {
+        await using var site = await Site.StartAsync();
+        await site.FillAsync(DeadLetters, 1, 6, static number => Letter(number) with { Key = $"order-{number % 3}" });
+        await site.FillAsync("orders", 1, 1, Shop.Order);
+        await site.CommitAsync("billing", "orders", 1);
+        await site.Cluster.CreateTopicAsync("replay");
+        var tab = await shop.OpenAsync($"topic?topic={DeadLetters}&from=latest", site);
+        await tab.SeeAsync("3 keys");
+
+        await tab.FillAsync("Filter", "NOT key=order-0");
+        await tab.PressAsync("Redrive");
+        await tab.SeeAsync("Only the 2 records that the list shows.");
+        await tab.FillAsync("Into the topic", " replay ");
+        await tab.SelectAsync("Repeat those that were put back before");
+        await tab.SeeAsync("The headers of 2 records do not name replay.");
+        await tab.PressAsync("Put back");
+        await tab.SeeAsync("Copied 2 records to replay.");
+        await tab.ConfirmAsync("Close");
+
+        await tab.FillAsync("Filter", "");
+        await tab.ChooseAsync("Show", "Oldest first");
+        await tab.SelectAsync("Only those that wait (4)");
+        await tab.MissAsync("Put back");
+        Assert.Equal([0, 1, 2, 3], await DownloadAsync());
+        await tab.SelectAsync("Select offset 1 of partition 0");
+        await tab.SelectAsync("Select offset 3 of partition 0");
+        Assert.Equal([1, 3], await DownloadAsync());
+
+        await tab.OpenSectionAsync("Groups");
+        await tab.FollowAsync("billing");
+        await tab.SeeAsync("4 of 6 records waiting");
+        await tab.InspectAsync("group-dead-letters");
+
+        async Task<IEnumerable<int>> DownloadAsync() =>
+            JsonNode.Parse(await tab.DownloadAsync("Download JSON"))!.AsArray().Select(static row => (int)row!["offset"]!);
+    }
+
+    [Fact]
+    public async Task Dead_letters_of_several_topics_are_not_mixed_unnoticed_and_long_names_fit_a_phone()
+    {
+        string[] sources = ["mail", new('m', 120)];
+        await shop.Site.FillAsync("dlq.mixed", 1, 2, number => Letter(number) with
+        {
+            Headers = new Headers().Add("__dlq.errors.topic", sources[number]).Add("__dlq.errors.offset", "0"),
+        });
+        var tab = await shop.OpenAsync("topic?topic=dlq.mixed");
+        await tab.PressAsync("Redrive");
+        await tab.SeeAsync("These dead letters come from several topics.");
+        await tab.ConfirmAsync("Cancel");
+
+        await tab.FillAsync("Filter", $"header.__dlq.errors.topic={sources[1]}");
+        await tab.PressAsync("Redrive");
+        await tab.SeeAsync("1 record will be copied");
+        await tab.InspectAsync("redrive-long-name");
+        await tab.TurnIntoPhoneAsync();
+        Assert.True(await tab.Page.Locator("dialog").EvaluateAsync<bool>("dialog => dialog.scrollWidth <= dialog.clientWidth"));
     }
 
     [Fact]

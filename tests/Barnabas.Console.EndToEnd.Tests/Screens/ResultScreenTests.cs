@@ -13,7 +13,7 @@ public sealed class ResultScreenTests(ShopInBrowser shop)
     [Fact]
     public async Task A_download_takes_the_typed_filter_outlasts_its_tab_and_names_what_was_deleted_meanwhile()
     {
-        await shop.Site.FillAsync("fleeting", 1, 300, Shop.Order);
+        await shop.Site.FillAsync("fleeting", 1, 1300, Shop.Order);
         await using var producer = shop.Site.Cluster.CreateProducer<string?, string>();
         var tab = await shop.OpenAsync("topic?topic=fleeting");
         await tab.SeeAsync("50 records");
@@ -28,18 +28,18 @@ public sealed class ResultScreenTests(ShopInBrowser shop)
             IRoute held = await secondPage.Task.WaitAsync(TimeSpan.FromMinutes(1));
             await tab.FollowAsync("Partitions");
             await tab.MissAsync("Stop the download");
-            await producer.SendAsync(Shop.Order(300) with { Topic = "fleeting" });
-            (await shop.Site.Cluster.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new("fleeting", 0)] = 280 })).EnsureSuccess();
+            await producer.SendAsync(Shop.Order(1300) with { Topic = "fleeting" });
+            (await shop.Site.Cluster.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new("fleeting", 0)] = 1280 })).EnsureSuccess();
             await held.ContinueAsync();
         });
         await tab.Page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.IgnoreErrors });
 
         Assert.Equal("fleeting-incomplete.json", file.SuggestedFilename);
         Assert.Equal(
-            [.. Enumerable.Range(100, 50), .. Enumerable.Range(280, 20)],
+            [.. Enumerable.Range(100, 1000), .. Enumerable.Range(1280, 20)],
             JsonNode.Parse(await File.ReadAllTextAsync(await file.PathAsync()))!.AsArray().Select(static row => (int)row!["offset"]!));
         await tab.FollowAsync("Records");
-        await tab.SeeAsync("The download is incomplete, with 70 records. Partition 0 has lost 130 offsets from 150 on");
+        await tab.SeeAsync("The download is incomplete, with 1,020 records. Partition 0 has lost 180 offsets from 1100 on");
         await tab.InspectAsync("download-incomplete");
     }
 
@@ -56,6 +56,61 @@ public sealed class ResultScreenTests(ShopInBrowser shop)
         await tab.SeeAsync("Live · 60 records");
         await tab.SeeAsync("The topic was deleted and created again.");
         await tab.MissAsync("ashes");
+    }
+
+    [Fact]
+    public async Task A_live_tail_follows_transactions_and_its_download_takes_the_typed_filter()
+    {
+        await shop.Site.FillAsync("pending", 1, 3, Shop.Order);
+        await using var producer = shop.Site.Cluster.CreateProducer<string?, string>(new() { TransactionalId = "pending" });
+        await producer.InitTransactionsAsync();
+        var tab = await shop.OpenAsync("topic?topic=pending&from=live");
+        await using (var transaction = producer.BeginTransaction())
+        {
+            await producer.SendAsync(Shop.Order(3) with { Topic = "pending" });
+            await tab.SeeAsync("undecided");
+            await transaction.CommitAsync();
+        }
+
+        await tab.MissAsync("undecided");
+        await tab.FillAsync("Filter", ".id>=2");
+        Assert.Equal([2, 3], OffsetsIn(await tab.DownloadAsync("Download JSON")));
+    }
+
+    [Fact]
+    public async Task A_download_keeps_the_repeated_hour_and_a_copy_keeps_every_character()
+    {
+        const string Value = "a\u200fb\u0007c\rd";
+
+        // In Berlin, both records are from 02:30.
+        long second = new DateTimeOffset(2025, 10, 26, 1, 30, 0, TimeSpan.Zero).ToUnixTimeMilliseconds();
+        await shop.Site.FillAsync<string>("autumn", 1, 2, number => new("", null, second - ((1 - number) * 3_600_000L), "key", Value));
+        var tab = await shop.OpenAsync($"topic?topic=autumn&from=time&at={second}");
+        await tab.SeeAsync("1 record");
+        Assert.Equal([1], OffsetsIn(await tab.DownloadAsync("Download JSON")));
+
+        await tab.PressAsync("Formats");
+        await tab.ChooseAsync("Value format", "Text");
+        await tab.ConfirmAsync("Save");
+        await tab.PressAsync("Open offset 1 of partition 0");
+        await tab.PressAsync("Copy value");
+        await tab.SeeAsync("Copied");
+        Assert.Equal(Value, await tab.Page.EvaluateAsync<string>("navigator.clipboard.readText()"));
+    }
+
+    [Fact]
+    public async Task A_half_typed_time_says_why_nothing_happens()
+    {
+        var tab = await shop.OpenAsync("group?group=ledger");
+        await tab.PressAsync("Reset offsets");
+        await tab.ChooseAsync("Move to", "A time");
+
+        await tab.Page.Locator("dialog [name=time]").PressSequentiallyAsync("1010");
+
+        await tab.SeeAsync("Complete the date and the time");
+        await tab.InspectAsync("reset-half-typed");
+        await tab.FillAsync("Local time", "2025-10-09T11:03:18");
+        await tab.MissAsync("Complete the date and the time");
     }
 
     [Fact]
@@ -131,6 +186,12 @@ public sealed class ResultScreenTests(ShopInBrowser shop)
         await tab.MissAsync("Check compatibility");
         await tab.FollowAsync("Check");
         await Assertions.Expect(tab.Page.Locator("textarea[name=schema]")).ToHaveValueAsync("\"double\"");
+        await tab.PressAsync("Register a version");
+        await Assertions.Expect(tab.Page.Locator("dialog textarea[name=schema]")).ToHaveValueAsync("\"double\"");
+        await tab.FillAsync("Schema", "\"long\"");
+        await tab.PressAsync("Register");
+        await tab.SeeAsync("Nothing was registered. The subject already has this schema as version 2, which is the latest.");
+        await tab.ConfirmAsync("Cancel");
 
         await tab.OpenSectionAsync("Access");
         await tab.FollowAsync("Quotas");
@@ -143,4 +204,6 @@ public sealed class ResultScreenTests(ShopInBrowser shop)
         await site.UntilAsync("GET quotas", static quotas => quotas is JsonArray and [var only] && (string?)only!["user"] == "alice");
         await tab.SeeAsync("User alice may use 50% of a thread");
     }
+
+    private static IEnumerable<int> OffsetsIn(string download) => JsonNode.Parse(download)!.AsArray().Select(static row => (int)row!["offset"]!);
 }

@@ -76,15 +76,15 @@ public sealed class CompleteResultTests(Shop shop)
     [Fact]
     public async Task The_text_of_an_earlier_version_does_not_become_the_latest()
     {
-        List<(int, int)> answers = [];
-        foreach (string schema in new[] { "\"int\"", "\"long\"", "\"int\"" })
+        List<(int, int, bool)> answers = [];
+        foreach (string schema in new[] { "\"int\"", "\"long\"", "\"int\"", "\"long\"" })
         {
             var answer = await shop.Site.CallAsync(
                 "POST subject?subject=widened-value", new { schemaType = "AVRO", schema, references = Array.Empty<object>() });
-            answers.Add(((int)answer["version"]!, (int)answer["latestVersion"]!));
+            answers.Add(((int)answer["version"]!, (int)answer["latestVersion"]!, (bool)answer["isNew"]!));
         }
 
-        Assert.Equal([(1, 1), (2, 2), (1, 2)], answers);
+        Assert.Equal([(1, 1, true), (2, 2, true), (1, 2, false), (2, 2, false)], answers);
     }
 
     [Theory]

@@ -83,9 +83,12 @@ public sealed class RedriveApiTests
         await site.FillAsync(topic, 1, 3, Shop.Order);
         (await site.Cluster.Admin.AlterShareGroupOffsetsAsync("mailers", new Dictionary<TopicPartition, long> { [new("mail", 0)] = 0 })).EnsureSuccess();
 
-        string expected = $$"""[{"group":"mailers","topic":"{{topic}}","records":3}]""";
+        string expected = $$"""[{"group":"mailers","topic":"{{topic}}","records":3,"waiting":null}]""";
         await site.UntilAsync("GET queues", list => list["serviceDeadLetters"]!.ToJsonString() == expected);
         Assert.Equal(expected, (await site.CallAsync("GET group?group=mailers"))["serviceDeadLetters"]!.ToJsonString());
+
+        await site.CallAsync($"POST redrive?topic={topic}", new { target = "mail", ends = new Dictionary<int, long> { [0] = 2 } });
+        await site.UntilAsync("GET queues", static list => (int?)list["serviceDeadLetters"]![0]!["waiting"] == 1);
     }
 
     [Fact]

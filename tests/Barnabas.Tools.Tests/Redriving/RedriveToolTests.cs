@@ -88,6 +88,23 @@ public sealed class RedriveToolTests(SecureCluster secure) : IClassFixture<Secur
     }
 
     [Fact]
+    public async Task A_repeat_that_dies_halfway_is_continued_unless_it_starts_over()
+    {
+        string[] values = [.. Enumerable.Range(0, 600).Select(static number => $"{number}")];
+        await AddAsync([.. values.Select(Letter)]);
+        (await RunAsync("--execute")).Succeeded();
+        Kafka.Replies.Next(ApiKey.EndTxn, FakeReply.After(TimeSpan.Zero));
+        Kafka.Replies.Next(ApiKey.EndTxn, FakeReply.Answer(new EndTxnResponse { ErrorCode = ErrorCode.ProducerFenced }));
+        Assert.Contains("after 500 records", (await RunAsync("--execute --again")).Failed().Error);
+
+        Assert.Contains("would put 600 records", (await RunAsync("--dry-run --again --start-over")).Succeeded().Out);
+        Assert.Contains("continues there", (await RunAsync("--execute --again")).Succeeded().Error);
+
+        Assert.Equal([.. values, .. values], (await CopiesAsync()).Select(static copy => copy.Value));
+        Assert.Contains("would put 600 records", (await RunAsync("--dry-run --again")).Succeeded().Out);
+    }
+
+    [Fact]
     public async Task Records_that_an_earlier_release_has_put_back_in_between_are_left_out()
     {
         await AddAsync(Letter("a"), Letter("b"), Letter("c"), Letter("d"), Letter("e"));

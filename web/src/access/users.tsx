@@ -66,7 +66,7 @@ export function Users() {
                         sort="Name"
                         empty="There are no SCRAM users yet."
                         columns={[
-                            text("Name", (user) => visibleName(user.name), "short"),
+                            text("Name", (user) => visibleName(user.name), "prose"),
                             text("Mechanism", (user) => mechanisms[user.mechanism]),
                             minor(amount("Iterations", (user) => user.iterations)),
                             actions((user) => (

@@ -8,6 +8,7 @@ import { session } from "../page/session";
 import { amount, minor, Table, text } from "../page/table";
 import { count, number, spaced, total, visible } from "../page/words";
 import { LagChart } from "./chart";
+import { LetterTopics, RedriveGroup, type ServiceDeadLetters } from "./deadletters";
 import { ageOf, hasStopped, LagReason, type Aged } from "./groups";
 import { Members, topicsOf, type Member } from "./members";
 import { Queue, type QueueDescription } from "./queue";
@@ -30,6 +31,9 @@ interface Offset extends Aged {
 interface Description {
     time: number;
     ageGap: string | null;
+    /** The dead-letter topic whose redrives the group remembers. */
+    redriveOf: string | null;
+    serviceDeadLetters: ServiceDeadLetters[];
     skipped: number;
     reason: string | null;
     state: string;
@@ -45,6 +49,7 @@ export function Group() {
         path = url("group", { group });
     const { data: found, error } = useResource<Description | QueueDescription>(path);
     if (found && "partitions" in found) return <Queue group={group} data={found} error={error} />;
+    if (found?.redriveOf && !found.members.length) return <RedriveGroup group={group} topic={found.redriveOf} error={error} />;
 
     const data = found,
         resource = { data, error };
@@ -77,7 +82,7 @@ export function Group() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ time, state, type, assignor, coordinator, members, offsets, reason, skipped, ageGap }) => (
+                {({ time, state, type, assignor, coordinator, members, offsets, reason, skipped, ageGap, serviceDeadLetters }) => (
                     <>
                         <Facts
                             facts={{
@@ -90,6 +95,7 @@ export function Group() {
                                 ),
                                 ...(skipped > 0 && { Skipped: count(skipped, "record") }),
                                 ...(oldest && { "Oldest unread": ageOf(oldest) }),
+                                ...(serviceDeadLetters.length > 0 && { "Dead-letter topic": <LetterTopics topics={serviceDeadLetters} /> }),
                                 State: spaced(state),
                                 Members: members.length,
                                 Protocol: type.toLowerCase(),

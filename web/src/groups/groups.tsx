@@ -3,7 +3,8 @@ import { Await, Badge, Facts, figure, Gaps, Heading, link, Outdated, Search, sea
 import { useResource } from "../page/live";
 import { amount, minor, Table, text, type Column } from "../page/table";
 import { duration, number, spaced, total } from "../page/words";
-import { DeadLetterNote, type ServiceDeadLetters } from "./queue";
+import type { ServiceDeadLetters } from "./deadletters";
+import { DeadLetterNote } from "./queue";
 
 /** Of the oldest unread record. */
 export interface Aged {
@@ -15,6 +16,7 @@ export interface GroupSummary extends Aged {
     isStuck: boolean;
     /** Its offsets only record the progress of a mirror or of redrives. */
     isBookmark: boolean;
+    redriveOf: string | null;
     name: string;
     state: string;
     type: string;
@@ -39,7 +41,12 @@ const nameColumn: Column<GroupSummary> = { title: "Name", style: "prose", order:
 const stateColumn: Column<GroupSummary> = {
     title: "State",
     order: (group) => group.state,
-    cell: ({ state }) => <Badge tone={state === "Stable" ? "good" : state === "Empty" ? undefined : "warn"}>{spaced(state)}</Badge>,
+    cell: ({ state, redriveOf }) =>
+        redriveOf ? (
+            <Badge>Redrive progress</Badge>
+        ) : (
+            <Badge tone={state === "Stable" ? "good" : state === "Empty" ? undefined : "warn"}>{spaced(state)}</Badge>
+        ),
 };
 
 export const LagReason = ({ reason }: Pick<GroupSummary, "reason">) => (reason ? <small class="reason">{reason}</small> : null);
@@ -67,15 +74,16 @@ const ageColumn: Column<GroupSummary> = {
 };
 
 const lagColumn: Column<GroupSummary> = {
-    ...amount("Lag", (group) => group.lag),
-    cell: (group) =>
-        group.topics === 0 ? (
-            <NoCommits />
-        ) : (
+    ...amount("Lag", (group) => (group.redriveOf ? 0 : group.lag)),
+    cell(group) {
+        if (group.redriveOf) return "–";
+        if (group.topics === 0) return <NoCommits />;
+        return (
             <>
                 {figure(group.lag)} <LagReason reason={group.reason} />
             </>
-        ),
+        );
+    },
 };
 
 export const GroupTable = ({ groups, empty }: { groups: GroupSummary[]; empty: string }) => (
@@ -103,7 +111,7 @@ function QueueTable({ groups }: { groups: GroupSummary[] }) {
     const sum = (field: "inFlight" | "deadLetters") => (group: GroupSummary) => (data?.notes.length === 0 ? (totals.get(group.name)?.[field] ?? 0) : null);
     function deadLetters(group: GroupSummary) {
         const ofService = data?.serviceDeadLetters.filter((topic) => topic.group === group.name) ?? [];
-        if (ofService.length) return total([...ofService.map((topic) => topic.records), totals.get(group.name)?.deadLetters ?? 0]);
+        if (ofService.length) return total([...ofService.map((topic) => topic.waiting ?? topic.records), totals.get(group.name)?.deadLetters ?? 0]);
         return group.state === "Empty" && !totals.has(group.name) ? null : sum("deadLetters")(group);
     }
     const state = (group: GroupSummary) =>

@@ -5,8 +5,9 @@ import { Facts, figure, Gaps, Heading, Lines, link, NoCommits, Outdated, Tabs } 
 import { href, leavePage } from "../page/route";
 import { session } from "../page/session";
 import { amount, minor, Table } from "../page/table";
-import { count, number, spaced, total, visible } from "../page/words";
+import { number, spaced, total, visible } from "../page/words";
 import { LagChart } from "./chart";
+import { LetterTopics, type ServiceDeadLetters } from "./deadletters";
 import { Members, topicsOf, type Member } from "./members";
 import { Reset } from "./reset";
 
@@ -28,13 +29,6 @@ interface SharePartition {
     problem: string | null;
 }
 
-/** A dead-letter topic that a queue service writes itself. */
-export interface ServiceDeadLetters {
-    group: string;
-    topic: string;
-    records: Figure;
-}
-
 export interface QueueDescription {
     time: number;
     notes: string[];
@@ -44,6 +38,7 @@ export interface QueueDescription {
     /** Empty if the group keeps no dead letters, and null if that is unknown. */
     deadLetterTopic: string | null;
     deadLetterRecords: Figure;
+    deadLettersWaiting: Figure;
     serviceDeadLetters: ServiceDeadLetters[];
     deadLetterWarning: string | null;
     partitions: SharePartition[];
@@ -60,7 +55,10 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
     const { time, notes, state, coordinator, members, deadLetterTopic, deadLetterWarning, partitions } = data;
     const lags = partitions.filter((row) => row.hasStarted).map((row) => row.lag);
     const lag = lags.length ? total(lags) : null;
-    const letterTopics = [...(deadLetterTopic ? [{ topic: deadLetterTopic, records: data.deadLetterRecords }] : []), ...data.serviceDeadLetters];
+    const letterTopics = [
+        ...(deadLetterTopic ? [{ topic: deadLetterTopic, records: data.deadLetterRecords, waiting: data.deadLettersWaiting }] : []),
+        ...data.serviceDeadLetters,
+    ];
     const hasOnlyService = !deadLetterTopic && letterTopics.length > 0;
     const lines = (textOf: (row: SharePartition) => string | null | false) =>
         partitions.filter(textOf).map((row) => `${row.topic}-${row.partition}: ${textOf(row)}.`.replace(/\.\.$/, "."));
@@ -91,16 +89,7 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
                 facts={{
                     Lag: lags.length ? figure(lag) : <NoCommits />,
                     "In flight": figure(total(partitions.map((row) => row.inFlight))),
-                    "Dead-letter topic": letterTopics.length
-                        ? letterTopics.map(({ topic, records }) => (
-                              <>
-                                  {link("topic", topic)}
-                                  <small>{records !== null && count(records, "record")}</small>
-                              </>
-                          ))
-                        : deadLetterTopic === null
-                          ? figure(null)
-                          : "None",
+                    "Dead-letter topic": letterTopics.length ? <LetterTopics topics={letterTopics} /> : deadLetterTopic === null ? figure(null) : "None",
                     State: spaced(state),
                     Members: members.length,
                     Protocol: "share",

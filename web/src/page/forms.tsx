@@ -40,6 +40,10 @@ let fields = 0;
 export function Field({ label, initial, hint, options, ...rest }: FieldProps) {
     const id = useMemo(() => `field-${fields++}`, []);
     const shared: object = { id, spellcheck: false, autocomplete: "off", "aria-describedby": hint && `${id}-hint`, ...rest };
+    // A half-typed time has no value, and sends no input event.
+    const [isHalfTyped, setHalfTyped] = useState(false);
+    const check = (event: Event) => setHalfTyped((event.target as HTMLInputElement).validity.badInput);
+    const checks = rest.type === "datetime-local" ? { onKeyUp: check, onInput: check, onBlur: check } : {};
     useLayoutEffect(() => {
         if (initial !== undefined) (document.getElementById(id) as HTMLInputElement).value = initial;
     }, [initial]);
@@ -57,8 +61,9 @@ export function Field({ label, initial, hint, options, ...rest }: FieldProps) {
             ) : rest.rows ? (
                 <textarea {...shared} />
             ) : (
-                <input {...shared} />
+                <input {...shared} {...checks} />
             )}
+            {isHalfTyped && <small role="status">Complete the date and the time, with its seconds.</small>}
             {hint && <small id={`${id}-hint`}>{hint}</small>}
         </div>
     );

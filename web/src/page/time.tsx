@@ -25,5 +25,11 @@ export function offsetAt(ms: number) {
 
 export const Offset = ({ at }: { at: number }) => <span class="muted"> {offsetAt(at)}</span>;
 
-/** Reads the value of a datetime-local field. */
-export const timeIn = (text: string) => +new Date(isUtc ? `${text}Z` : text);
+/** A time as a datetime-local field shows it. */
+export const fieldText = (ms: number) => time(ms).slice(0, -4);
+
+/** Reads the value of a datetime-local field. If that still shows `before`, it means `before`: the repeated hour of autumn has each text twice. */
+export function timeIn(text: string, before?: number) {
+    const parse = (text: string) => +new Date(text.replace(" ", "T") + (isUtc ? "Z" : ""));
+    return before !== undefined && parse(fieldText(before)) === parse(text) ? before : parse(text);
+}

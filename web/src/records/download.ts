@@ -5,7 +5,8 @@ import { detect, type Decoders, type Format } from "../formats/decode";
 import { messageOf } from "../page/api";
 import { bytes, count, visible } from "../page/words";
 import { read } from "./reading";
-import { pagesOf, reread, type KafkaRecord, type Part, type Query } from "./search";
+import { pagesOf, reread, type KafkaRecord, type Part } from "./search";
+import type { Selection } from "./selection";
 
 export function download(name: string, content: BlobPart) {
     const href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
@@ -45,19 +46,16 @@ export const csv: FileFormat = {
 
 const chosen = ({ name, encoding }: Format) => (name === "Detect" ? undefined : { name, encoding: encoding ? new TextDecoder(encoding).encoding : undefined });
 
-/** What a live tail shows, and whether it has passed over or dropped records. */
-interface Tail {
-    records: KafkaRecord[];
-    skipped: number;
-    dropped: number;
-    gaps: string[];
-}
-
 /** Oldest first, so that an import leaves each key with its newest value. */
-async function* oldestFirst(topic: string, query: Query, tail: Tail, signal: AbortSignal) {
-    if (query.from !== "live") return yield* pagesOf(topic, query.from === "newest" ? { ...query, from: "oldest" } : query, signal);
-    yield { records: [], gaps: [...tail.gaps, ...(tail.skipped || tail.dropped ? ["The live tail has not kept every record."] : [])] };
-    for (const record of tail.records.toReversed()) yield await reread(topic, record, query, signal);
+async function* oldestFirst(topic: string, { query, records, gaps }: Selection, signal: AbortSignal) {
+    if (!records) return yield* pagesOf(topic, query.from === "newest" ? { ...query, from: "oldest" } : query, signal);
+    yield { records: [], gaps };
+    const isNewestFirst = ["newest", "live", "latest"].includes(query.from);
+    for (const record of isNewestFirst ? records.toReversed() : records) {
+        const page = await reread(topic, record, query, signal);
+        const isGone = !page.records.length && !page.gaps.length;
+        yield isGone ? { ...page, gaps: [`Offset ${record.offset} of partition ${record.partition} has been deleted since the search.`] } : page;
+    }
 }
 
 /** The browser holds the whole file until it is saved. */
@@ -78,8 +76,8 @@ function report(topic: string, state: State) {
     dispatchEvent(new Event("download"));
 }
 
-/** Saves all records of a query, or those that a live tail shows. A file that lacks some says so in its name. */
-export async function saveRecords(topic: string, query: Query, shown: Tail, file: FileFormat, formats: Record<Part, Format>, decoders: Decoders) {
+/** Saves the selected records. A file that lacks some says so in its name. */
+export async function saveRecords(topic: string, selection: Selection, file: FileFormat, formats: Record<Part, Format>, decoders: Decoders) {
     const running = new AbortController();
     const stop = () => running.abort();
     const parts: Blob[] = [],
@@ -91,7 +89,7 @@ export async function saveRecords(topic: string, query: Query, shown: Tail, file
     report(topic, { read, stop });
     try {
         const exported = file === json ? { key: chosen(formats.key), value: chosen(formats.value) } : undefined;
-        for await (const page of oldestFirst(topic, { ...query, export: exported }, shown, running.signal)) {
+        for await (const page of oldestFirst(topic, { ...selection, query: { ...selection.query, export: exported } }, running.signal)) {
             if (size > maxFileBytes) throw new Error(`It ends after ${bytes(maxFileBytes)}. Narrow the search, or use the command line.`);
             const part = new Blob(page.records.map((record, index) => file.entry(record, read + index === 0, decoders)));
             parts.push(part);

@@ -6,9 +6,8 @@ import { Badge } from "../page/layout";
 import { amount, minor, Table, text, usePhone, type Column } from "../page/table";
 import { Offset, time } from "../page/time";
 import { visible } from "../page/words";
-import { DeadLetterSelection } from "./choice";
 import { coloured } from "./colours";
-import { failureOf, holdsDeadLetters } from "./deadletters";
+import { failureOf } from "./deadletters";
 import { read } from "./reading";
 import { RecordDetail } from "./record";
 import type { KafkaRecord, Part } from "./search";
@@ -65,12 +64,11 @@ interface Props {
     records: KafkaRecord[];
     decoders: Decoders;
     empty: string;
+    /** The first column of a list of dead letters. */
+    state?: Column<Row>;
 }
 
-export const RecordTable = (props: Props) =>
-    holdsDeadLetters(props.topic) ? <DeadLetterSelection {...props}>{(state) => <Rows {...props} state={state} />}</DeadLetterSelection> : <Rows {...props} />;
-
-function Rows({ topic, records, decoders, empty, state }: Props & { state?: Column<Row> }) {
+export function RecordTable({ topic, records, decoders, empty, state }: Props) {
     // Each record is decoded once, however many pages follow it.
     const decoded = useMemo(() => new WeakMap<KafkaRecord, Row>(), [decoders]);
     const rows = records.map((record) => decoded.get(record) ?? decoded.set(record, rowOf(topic, record, decoders)).get(record)!);

@@ -6,13 +6,13 @@ import { Dialog, Field, type Values } from "../page/forms";
 import { Notice } from "../page/layout";
 import { session } from "../page/session";
 import { visible } from "../page/words";
-import { ResendFields } from "./choice";
 import { coloured } from "./colours";
 import { isDeadLetter, resendTarget } from "./deadletters";
 import { draftOf, isEdited, recordOf } from "./draft";
 import { languageOf } from "./reading";
 import type { KafkaRecord, Part, SchemaType } from "./search";
 import { useWritten, type Written } from "./written";
+import { ResendFields } from "./waiting";
 
 /** The detail of the event "produced". A page that shows it cancels the event. */
 export interface Produced {

@@ -125,7 +125,7 @@ function Section({ title, part, topic, record, decoders }: { title: string; part
                 <b>{title}</b> <span class="muted">null</span>
             </p>
         );
-    const copy = () => copyText(part, visible(exact ?? text)).then(setOutcome);
+    const copy = () => copyText(part, exact ?? text).then(setOutcome);
     return (
         <>
             <div class="row">

@@ -1,17 +1,20 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { decoderOf, hasSchema } from "../formats/decode";
-import { Field, Opens, submitting, valuesOf, type Values } from "../page/forms";
+import { Field, openDialog, Opens, submitting, valuesOf, type Values } from "../page/forms";
 import { Gaps, Lines, Notice } from "../page/layout";
 import { href, parameter, setParameters } from "../page/route";
-import { time, timeIn, zone } from "../page/time";
+import { fieldText, time, timeIn, zone } from "../page/time";
 import { bytes, count, visible } from "../page/words";
+import { holdsDeadLetters } from "./deadletters";
 import { csv, json, saveRecords, useDownload, type FileFormat } from "./download";
 import { Formats, pastedSchemas, savedFormats } from "./formats";
-import { incompleteness } from "./latest";
 import { LinkedRecord } from "./link";
 import { RecordTable } from "./list";
 import type { Produced } from "./produce";
-import { offsetsIn, shownSearch, useSearch } from "./search";
+import { Redrive } from "./redrive";
+import { shownSearch, useSearch, type Query, type Search } from "./search";
+import { useSelection, type Selection } from "./selection";
+import { DeadLetters } from "./waiting";
 
 const origins = {
     newest: "Newest first",
@@ -34,14 +37,22 @@ const examples = {
     "value IS NULL": "Tombstones. For a field or a header: it is null or missing.",
 };
 
+function emptyText({ filter, onlyWaiting }: Query, search: Search) {
+    if (search.isBusy || search.left || search.error || search.gaps.length || search.lack) return "Nothing so far.";
+    if (onlyWaiting) return `No dead letter ${filter ? "that matches the filter " : ""}waits here.`;
+    if (search.isLatest) return `No key has a value${filter ? " that matches the filter" : ""}. For deleted keys, press Show all records.`;
+    if (filter) return `No ${search.unreadable ? "readable " : ""}record matches the filter.`;
+    return "There are no records here.";
+}
+
 export function Records({ topic, isCompacted }: { topic: string; isCompacted: boolean }) {
     const { from, at, until, filter } = shownSearch();
     const [formats, setFormats] = useState(() => savedFormats(topic));
     const decoders = useMemo(() => ({ key: decoderOf(formats.key), value: decoderOf(formats.value) }), [formats]);
     const hasPastedSchema = Object.values(formats).some(hasSchema);
-    const currentQuery = () => ({ ...shownSearch(), preview: !hasPastedSchema, ...pastedSchemas(formats) });
-    const query = currentQuery();
+    const query = { ...shownSearch(), preview: !hasPastedSchema, ...pastedSchemas(formats) };
     const search = useSearch(topic, query);
+    const { ticks, withSelection } = useSelection(topic, query, search);
     const [produced, setProduced] = useState<Produced>();
     // Only a phone hides the options. It shows those that narrow the list.
     const [wantsOptions, setWantsOptions] = useState<boolean>();
@@ -55,7 +66,7 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
             const { detail } = event as CustomEvent<Produced>;
             event.preventDefault();
             setProduced(detail);
-            if (detail.topic === topic) search.restart();
+            if (detail.topic === topic || query.onlyWaiting) search.restart();
         }
         addEventListener("produced", show);
         return () => removeEventListener("produced", show);
@@ -63,8 +74,15 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
     useLayoutEffect(() => setProduced(undefined), [topic, from, at, filter]);
 
     function apply({ from, filter, partition, offset, when, end }: Values) {
-        const until = end && from !== "live" ? String(timeIn(end)) : "";
-        setParameters({ from, filter, partition, until, record: "", at: from === "time" && when ? String(timeIn(when)) : from === "offset" ? offset : "" });
+        const until = end && from !== "live" ? String(timeIn(end, query.until)) : "";
+        setParameters({
+            from,
+            filter,
+            partition,
+            until,
+            record: "",
+            at: from === "time" && when ? String(timeIn(when, query.at)) : from === "offset" ? offset : "",
+        });
     }
 
     function submit(values: Values) {
@@ -73,19 +91,27 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
     }
 
     /** Takes what the fields show, even if the user has not searched for it yet. */
-    function save(file: FileFormat) {
+    function act(action: (selection: Selection) => void) {
         if (!form.current!.reportValidity()) return;
         apply(valuesOf(form.current!));
-        saveRecords(topic, currentQuery(), search, file, formats, decoders);
+        withSelection(action);
     }
 
-    const left = offsetsIn(search.rest);
-    const lack =
-        search.isLatest &&
-        incompleteness(
-            { ...search, values: search.records.length, left, hasFailed: !!search.error || search.gaps.length > 0, isUnstarted: !search.rest },
-            topic,
-        );
+    const save = (file: FileFormat) => act((selection) => saveRecords(topic, selection, file, formats, decoders));
+    const redrive = () => act((selection) => openDialog(<Redrive topic={topic} selection={selection} onCopied={() => afterRedrive.current()} />));
+
+    // A redrive may outlast this rendering, and even the page.
+    const afterRedrive = useRef(() => {});
+    useLayoutEffect(() => {
+        afterRedrive.current = () => {
+            ticks.clear();
+            if (query.onlyWaiting) search.restart();
+        };
+        return () => void (afterRedrive.current = () => {});
+    });
+
+    const { left, lack } = search;
+    const list = { topic, records: search.records, decoders, empty: emptyText(query, search) };
     const more = left > 0 && !search.isAtLimit && (
         <div class="row end">
             <button onClick={search.resume}>Load more</button>
@@ -112,8 +138,8 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
             >
                 <Field label="Show" name="from" options={origins} initial={from} />
                 {from === "offset" && <Field label="Offset" name="offset" type="number" min={0} initial={parameter("at")} />}
-                {from === "time" && <Field label={zone()} name="when" type="datetime-local" step="1" initial={at ? time(at).slice(0, -4) : ""} />}
-                {from !== "live" && <Field label="Until" name="end" type="datetime-local" step="1" initial={until ? time(until).slice(0, -4) : ""} />}
+                {from === "time" && <Field label={zone()} name="when" type="datetime-local" step="1" initial={at ? fieldText(at) : ""} />}
+                {from !== "live" && <Field label="Until" name="end" type="datetime-local" step="1" initial={until ? fieldText(until) : ""} />}
                 <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={parameter("partition")} />
                 <Field label="Filter" name="filter" type="search" placeholder="Any text, key=order-17 or .total>100" initial={filter} />
                 <button>Search</button>
@@ -183,20 +209,13 @@ export function Records({ topic, isCompacted }: { topic: string; isCompacted: bo
             <Lines tone="warn" lines={search.notes ?? []} most={6} />
             <Gaps gaps={search.gaps} />
             <LinkedRecord topic={topic} records={search.records} decoders={decoders} isComplete={!search.isBusy && !search.error && !search.gaps.length} />
-            <RecordTable
-                topic={topic}
-                records={search.records}
-                decoders={decoders}
-                empty={
-                    search.isBusy || left || search.error || search.gaps.length || lack
-                        ? "Nothing so far."
-                        : search.isLatest
-                          ? `No key has a value${filter ? " that matches the filter" : ""}. For deleted keys, press Show all records.`
-                          : filter
-                            ? `No ${search.unreadable ? "readable " : ""}record matches the filter.`
-                            : "There are no records here."
-                }
-            />
+            {holdsDeadLetters(topic) ? (
+                <DeadLetters topic={topic} records={search.records} ticks={ticks} onRedrive={redrive}>
+                    {(state) => <RecordTable {...list} state={state} />}
+                </DeadLetters>
+            ) : (
+                <RecordTable {...list} />
+            )}
             {!search.isLatest && more}
             <details>
                 <summary>How to write a filter</summary>

@@ -1,9 +1,9 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { call, messageOf, url } from "../page/api";
+import { call, loaded, messageOf, url } from "../page/api";
 import { optionalNumber } from "../page/forms";
 import { follow } from "../page/live";
 import { parameter } from "../page/route";
-import { limitOf, pauses } from "./latest";
+import { incompleteness, limitOf, pauses } from "./latest";
 
 export type Part = "key" | "value";
 
@@ -55,6 +55,8 @@ export interface Query {
     until?: number;
     partition?: number;
     filter: string;
+    /** In a dead-letter topic: leaves out what has been put back. */
+    onlyWaiting?: boolean;
     preview: boolean;
     pastedKeySchema?: PastedSchema;
     pastedValueSchema?: PastedSchema;
@@ -68,6 +70,7 @@ export const shownSearch = () => ({
     until: optionalNumber(parameter("until")),
     filter: parameter("filter"),
     partition: optionalNumber(parameter("partition")),
+    onlyWaiting: parameter("waiting") ? true : undefined,
 });
 
 interface Range {
@@ -105,16 +108,19 @@ interface Found extends Omit<Page, "rest" | "ends"> {
     /** For the latest values: the characters of their JSON, and when the search began. */
     size: number;
     beganAt?: number;
+    /** The topic and the query that have led to this. */
+    origin?: string;
     isBusy: boolean;
     error?: string;
 }
 
 const pageSize = 50,
-    tailSize = 200;
+    tailSize = 200,
+    undecidedMs = 1500;
 
 const nothing: Found = { records: [], bytesRead: 0, gaps: [], skipped: 0, dropped: 0, size: 0, isBusy: true };
 
-export const offsetsIn = (ranges: Range[] = []) => ranges.reduce((sum, range) => sum + range.high - range.low, 0);
+const offsetsIn = (ranges: Range[] = []) => ranges.reduce((sum, range) => sum + range.high - range.low, 0);
 
 /** Fetches what a preview lacks. */
 export async function wholeOf(topic: string, record: KafkaRecord, signal?: AbortSignal) {
@@ -126,16 +132,16 @@ export async function wholeOf(topic: string, record: KafkaRecord, signal?: Abort
 
 /** Reads one whole record again, in the formats of a query. */
 export function reread(topic: string, { partition, offset }: KafkaRecord, like: Partial<Query>, signal?: AbortSignal) {
-    const query = { ...like, from: "oldest", preview: false, partition, rest: [{ partition, low: offset, high: offset + 1 }] };
+    const query = { ...like, from: "oldest", preview: false, onlyWaiting: undefined, partition, rest: [{ partition, low: offset, high: offset + 1 }] };
     return call<Page>("POST", url("records/search", { topic }), query, signal);
 }
 
 const isStuck = (page: Page, before?: Range[]) => page.gaps.length > 0 && offsetsIn(page.rest) === offsetsIn(before);
 
-/** All records that match now, whole and page by page. It ends early, with gaps, if the rest cannot be read. */
+/** All records that match, whole and page by page. It ends early, with gaps, if the rest cannot be read. */
 export async function* pagesOf(topic: string, query: Query, signal: AbortSignal) {
     for (let rest: Range[] | undefined; ;) {
-        const page: Page = await call("POST", url("records/search", { topic }), { ...query, preview: false, rest }, signal);
+        const page: Page = await call("POST", url("records/search", { topic }), { ...query, preview: false, isBulk: true, rest }, signal);
         yield page;
         if (!offsetsIn(page.rest) || isStuck(page, rest)) return;
         rest = page.rest;
@@ -167,7 +173,9 @@ const isAtLimit = (found: Found) => !!limitOf({ ...found, values: found.records.
 /** A tail stays at the end of a busy topic, and counts what it passes over. */
 function prepend(before: Found, page: Page): Found {
     const isNewTopic = !!before.topicId && before.topicId !== page.topicId;
-    const found = isNewTopic ? { ...nothing, ends: {}, notes: ["The topic was deleted and created again. The list has only its new records."] } : before;
+    const found = isNewTopic
+        ? { ...nothing, origin: before.origin, ends: {}, notes: ["The topic was deleted and created again. The list has only its new records."] }
+        : before;
     const records = [...page.records, ...found.records];
     return {
         ...found,
@@ -184,26 +192,58 @@ function prepend(before: Found, page: Page): Found {
     };
 }
 
+/** Reads the undecided records of a tail again, and returns those whose transactions have ended since. */
+async function decidedAmong(topic: string, query: Query, records: KafkaRecord[], signal: AbortSignal) {
+    const undecided = records.filter((record) => record.transaction === "undecided");
+    if (!undecided.length) return [];
+    const rest = [...Map.groupBy(undecided, (record) => record.partition)].map(([partition, some]) => {
+        const offsets = some.map((record) => record.offset);
+        return { partition, low: Math.min(...offsets), high: Math.max(...offsets) + 1 };
+    });
+    const body = { filter: query.filter, from: "oldest", preview: true, isBulk: true, rest };
+    // The tail itself reports a node that fails, and the next round asks again.
+    const { data } = await loaded(call<Page>("POST", url("records/search", { topic }), body, signal));
+    return data?.records.filter((record) => record.transaction !== "undecided") ?? [];
+}
+
+function withOutcome(record: KafkaRecord, decided: KafkaRecord[]) {
+    const same = decided.find(({ partition, offset }) => partition === record.partition && offset === record.offset);
+    return same && record.transaction === "undecided" ? { ...record, transaction: same.transaction } : record;
+}
+
+export type Search = ReturnType<typeof useSearch>;
+
 /** The node reads for a few seconds a call, so this calls again until a page is full. */
 export function useSearch(topic: string, query: Query) {
     const [state, setState] = useState(nothing);
     const running = useRef(new AbortController());
     const isLive = query.from === "live",
         isLatest = query.from === "latest";
+    const origin = JSON.stringify([topic, query]);
 
     async function run(start: Found) {
         running.current.abort();
         const { signal } = (running.current = new AbortController());
         const began = Date.now();
-        let found: Found = { ...start, error: undefined, isBusy: true, beganAt: start.rest ? start.beganAt : began };
+        let found: Found = { ...start, origin, error: undefined, isBusy: true, beganAt: start.rest ? start.beganAt : began };
         setState(found);
-        if (isLive)
+        async function followTransactions() {
+            while (!signal.aborted) {
+                await new Promise((resume) => setTimeout(resume, undecidedMs));
+                const decided = await decidedAmong(topic, query, found.records, signal);
+                if (decided.length && !signal.aborted) setState((found = { ...found, records: found.records.map((record) => withOutcome(record, decided)) }));
+            }
+        }
+
+        if (isLive) {
+            followTransactions();
             return follow<Page>(
                 url("records/tail", { topic }),
                 signal,
                 ({ data, error }) => setState((found = data ? prepend(found, data) : { ...found, error })),
                 () => ({ ...query, from: undefined, at: undefined, after: found.ends, topicId: found.topicId }),
             );
+        }
         while (found.isBusy) {
             try {
                 const body = { ...query, rest: found.rest, ...(isLatest && { from: undefined, seen: found.seen }) };
@@ -232,6 +272,11 @@ export function useSearch(topic: string, query: Query) {
     useLayoutEffect(() => {
         restart();
         return () => running.current.abort();
-    }, [topic, JSON.stringify(query)]);
-    return { ...state, isLive, isLatest, isAtLimit: isLatest && isAtLimit(state), stop, restart, resume: () => run(state) };
+    }, [origin]);
+    const left = offsetsIn(state.rest);
+    const progress = { ...state, values: state.records.length, left, hasFailed: !!state.error || state.gaps.length > 0, isUnstarted: !state.rest };
+    const lack = isLatest ? incompleteness(progress, topic) : undefined;
+    // A tail is always busy, so its first page counts.
+    const isSettled = state.origin === origin && (!state.isBusy || (isLive && !!(state.ends ?? state.error)));
+    return { ...state, left, lack, isSettled, isLive, isLatest, isAtLimit: isLatest && isAtLimit(state), stop, restart, resume: () => run(state) };
 }

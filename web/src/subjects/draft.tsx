@@ -17,10 +17,17 @@ const draftOf = ({ schema, schemaType, references }: Values) => ({ schema, schem
 interface Registered {
     version: number | null;
     latestVersion: number | null;
+    isNew: boolean;
 }
 
 /** What the user has typed in each subject's Check tab, which outlasts a look at the other tabs. */
 const drafts = new Map<string, Values>();
+
+function whyUnregistered({ version, latestVersion }: Registered) {
+    const known = `Nothing was registered. The subject already has this schema${version ? ` as version ${version}` : ""}`;
+    if (version === latestVersion) return `${known}, which is the latest.`;
+    return `${known}, and version ${latestVersion} stays the latest. To go back to it, delete the later versions.`;
+}
 
 const DraftFields = ({ from, typed, children }: Parent & { from?: Schema; typed?: Values }) => (
     <>
@@ -39,16 +46,18 @@ const DraftFields = ({ from, typed, children }: Parent & { from?: Schema; typed?
     </>
 );
 
-/** Starts from the latest version, if there is one. */
+/** Starts from the draft of the Check tab, or else from the latest version. */
 export function Register({ subject, name, from }: { subject?: string; name?: string; from?: Schema }) {
     const [known, setKnown] = useState<Registered>();
+    const [typed] = useState(subject === undefined ? undefined : drafts.get(subject));
     async function register(values: Values) {
         const query = { subject: subject ?? values.subject.trim() };
         const registered = await change<Registered>("POST", url("subject", query), draftOf(values));
-        if (registered.version !== registered.latestVersion) {
+        if (!registered.isNew) {
             setKnown(registered);
             return staysOpen;
         }
+        drafts.delete(query.subject);
         location.hash = href("subject", query);
     }
     return (
@@ -58,12 +67,8 @@ export function Register({ subject, name, from }: { subject?: string; name?: str
             submit={register}
             onValues={() => setKnown(undefined)}
         >
-            <Notice tone="warn">
-                {known &&
-                    `The subject already has this schema${known.version ? ` as version ${known.version}` : ""}, and version ${known.latestVersion} stays the latest. ` +
-                        "To go back to it, delete the later versions."}
-            </Notice>
-            <DraftFields from={from}>
+            <Notice tone="warn">{known && whyUnregistered(known)}</Notice>
+            <DraftFields from={from} typed={typed}>
                 {!subject && <Field label="Subject" name="subject" initial={name} placeholder="A topic's name with -value or -key" required />}
             </DraftFields>
         </Dialog>

@@ -10,7 +10,6 @@ import { parameter } from "../page/route";
 import { session } from "../page/session";
 import { actions, amount, minor, Table, text } from "../page/table";
 import { bytes, count } from "../page/words";
-import { holdsDeadLetters, Redrive } from "../records/deadletters";
 import { Produce } from "../records/produce";
 import { Records } from "../records/records";
 import { TopicSubjects } from "../subjects/subjects";
@@ -81,7 +80,6 @@ export function Topic() {
                         Empty topic
                     </Opens>
                 )}
-                {resource.data && holdsDeadLetters(topic) && <Opens dialog={<Redrive topic={topic} />}>Redrive</Opens>}
                 {changeable?.mayProduce && !changeable.copy && (
                     <Opens style="primary" dialog={<Produce topic={topic} />}>
                         Produce a record
