@@ -62,7 +62,7 @@ internal static class RefusedVariables
         const string Word = "KAFKA";
         if (variable.Split('_', 2) is not [var first, var rest]
             || first.Contains(Word, StringComparison.Ordinal)
-            || !UnknownKeys.IsNear(first, Word, typos: 2))
+            || !Typos.AreWithin(first, Word, typos: 2))
         {
             return null;
         }

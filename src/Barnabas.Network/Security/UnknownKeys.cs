@@ -12,7 +12,7 @@ internal static partial class UnknownKeys
 
     /// <summary>Whether a key has a value and consists of several words, or is a known key with a typo.</summary>
     public static bool MayShow(string key, string value, IEnumerable<string> known) => key.Length <= MaxLength
-        && ((value.AsSpan().ContainsAnyExcept("= ") && SeveralWords().IsMatch(key)) || known.Any(name => IsNear(key, name, name.Length > 5 ? MaxTypos : 1)));
+        && ((value.AsSpan().ContainsAnyExcept("= ") && SeveralWords().IsMatch(key)) || known.Any(name => Typos.AreWithin(key, name, name.Length > 5 ? MaxTypos : 1)));
 
     /// <summary>Lists the unknown keys for a message. Those that may not be shown are counted, and located by the key before them.</summary>
     /// <param name="settings">All settings, in the order of their file.</param>
@@ -56,19 +56,6 @@ internal static partial class UnknownKeys
     /// <summary>The error for a key that is a known one in another spelling.</summary>
     public static string Misspelt(string key, string meant) =>
         $"The key {TypedSettings.Visible(key)} has no effect in this spelling: write {meant}, or remove the line.";
-
-    public static bool IsNear(ReadOnlySpan<char> one, ReadOnlySpan<char> other, int typos)
-    {
-        while (!one.IsEmpty && !other.IsEmpty && char.ToLowerInvariant(one[0]) == char.ToLowerInvariant(other[0]))
-        {
-            one = one[1..];
-            other = other[1..];
-        }
-
-        return one.IsEmpty || other.IsEmpty
-            ? one.Length + other.Length <= typos
-            : typos > 0 && (IsNear(one[1..], other[1..], typos - 1) || IsNear(one[1..], other, typos - 1) || IsNear(one, other[1..], typos - 1));
-    }
 
     /// <summary>Matches <c>my.own_key</c>, <c>MY_KEY</c> and <c>preAllocSize</c>, but practically never Base64.</summary>
     [GeneratedRegex(@"\A([A-Za-z][A-Za-z0-9_-]{0,39}(\.[A-Za-z0-9_-]{0,40})+|[A-Z]+(_[A-Z0-9]+)+|[a-z]+([_-][a-z0-9]+)+|[A-Z]?[a-z]{2,}([A-Z][a-z]+)+)\z",

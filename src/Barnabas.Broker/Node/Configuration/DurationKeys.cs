@@ -25,7 +25,7 @@ internal static class DurationKeys
                select definition.Name,
         ];
         string unit = UnitOf(key);
-        return Units.Contains(unit) || Array.Exists(names, name => UnknownKeys.IsNear(unit, UnitOf(name), typos: 2)) ? names : [];
+        return Units.Contains(unit) || Array.Exists(names, name => Typos.AreWithin(unit, UnitOf(name), typos: 2)) ? names : [];
     }
 
     private static string StemOf(string key) => key[..Math.Max(key.LastIndexOf('.'), 0)];

@@ -134,7 +134,7 @@ internal static class MeantKeys
             .. from prefix in prefixes
                from definition in ConfigTable.Broker.Definitions
                where Math.Abs(prefix.Length + definition.Name.Length - key.Length) <= typos
-               where UnknownKeys.IsNear(dotted, Dotted(prefix + definition.Name), typos) && CouldBeValue(value, definition)
+               where Typos.AreWithin(dotted, Dotted(prefix + definition.Name), typos) && CouldBeValue(value, definition)
                select prefix + definition.Name,
         ];
         if (names.Length > 0)
@@ -144,7 +144,7 @@ internal static class MeantKeys
             return new Meaning(names, error);
         }
 
-        return ConfigTable.Topic.Definitions.FirstOrDefault(definition => UnknownKeys.IsNear(dotted, definition.Name, typos)) is { } ofTopic
+        return ConfigTable.Topic.Definitions.FirstOrDefault(definition => Typos.AreWithin(dotted, definition.Name, typos)) is { } ofTopic
             ? Misplaced(key, ofTopic, "topic")
             : null;
     }

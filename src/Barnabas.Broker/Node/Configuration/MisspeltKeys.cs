@@ -69,7 +69,7 @@ internal static class MisspeltKeys
         {
             "ssl" => listener.SecurityProtocol.HasTls,
             "sasl" => listener.SecurityProtocol.HasSasl && (rest == definition.Name || Offers(listener, rest.Split('.')[0])),
-            _ => UnknownKeys.IsNear(name, listener.Name, typos: 2),
+            _ => Typos.AreWithin(name, listener.Name, typos: 2),
         };
 
         bool Offers(ListenerEndpoint listener, string mechanism) =>
