@@ -32,7 +32,7 @@ internal static class CommandCatalog
         "restore" => new RestoreTool(),
         "revert" => new RevertTool(),
         "mirror" => new MirrorTool(new MirrorEnvironment(SyncWithDirectories)),
-        "kubernetes" => new KubernetesTool(PodProperties.FindError),
+        "kubernetes" => new KubernetesTool(PodProperties.FindErrorAsync),
         // Kafka's tool, plus the commands for local and for secure clusters.
         "cluster" => new ClusterTool(static cluster => [.. LocalClusterTool.All(cluster), .. SecureClusterTool.All(cluster)]),
         "completion" => new CompletionTool(),
@@ -48,7 +48,7 @@ internal static class CommandCatalog
     {
         new Command("server", "Starts, stops or checks a broker.")
         {
-            ServerStartCommand.Create(), new StopCommand(ServerKind.Broker).Create(), ServerHealthCommand.Create(),
+            ServerStartCommand.Create(), ServerCheckCommand.Create(), new StopCommand(ServerKind.Broker).Create(), ServerHealthCommand.Create(),
         },
         ZooKeeperCommand.Create(),
     };

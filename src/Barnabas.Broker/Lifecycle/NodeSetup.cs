@@ -33,8 +33,7 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
     public static async Task<NodeSetup> RunAsync(BrokerOptions options, CancellationToken cancellation)
     {
         var logger = options.Logging.CreateLogger(BrokerLog.Name);
-        SafeDefaults.RequireDirectory(options.Configuration, DefaultDirectories.OfThisUser);
-        Check(options, logger);
+        CheckSettings(options);
         PreparedNode? prepared = null;
         if (options.Configuration.ZooKeeper.IsMode)
         {
@@ -103,9 +102,12 @@ internal sealed record NodeSetup(NodeContext Node, NodeTls Tls, NodeLinks Links,
         return address is not null && unsupported is null && configuration.IsBroker;
     }
 
-    private static void Check(BrokerOptions options, ILogger logger)
+    /// <summary>The checks and warnings that need only the settings. <see cref="StartCheck"/> runs them too.</summary>
+    public static void CheckSettings(BrokerOptions options)
     {
         var configuration = options.Configuration;
+        var logger = options.Logging.CreateLogger(BrokerLog.Name);
+        SafeDefaults.RequireDirectory(configuration, DefaultDirectories.OfThisUser);
         if (configuration.ExpectsOtherNodes && !configuration.ZooKeeper.IsMode && configuration.ControllerListenerNames.Count == 0)
         {
             throw new BrokerStartException("This node is part of a cluster, so controller.listener.names must name the listener by which the controllers are reached.");

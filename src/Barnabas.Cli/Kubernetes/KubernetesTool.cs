@@ -6,7 +6,7 @@ namespace Barnabas.Cli.Kubernetes;
 
 /// <summary><c>barnabas kubernetes</c>: the commands that the Helm chart runs in its pods.</summary>
 /// <param name="findError">Says why the nodes of a release would refuse their settings, or returns null.</param>
-internal sealed class KubernetesTool(Func<Release, PodFiles, string?> findError) : Tool
+internal sealed class KubernetesTool(Func<Release, PodFiles, Task<string?>> findError) : Tool
 {
     internal override string Name => "kubernetes";
 

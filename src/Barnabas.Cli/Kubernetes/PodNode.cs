@@ -50,17 +50,7 @@ internal sealed partial class PodNode
             _release = files.ReadRelease();
             _id = _release.IdOf(variable("POD_NAME") ?? "");
             _foreign = new ForeignSettings(_id, _release, variable("POD_REVISION"), files);
-            Properties = PodProperties.Of(_release, _id, variable("POD_ZONE"), files);
-            if (variable("POD_METRICS_TOKEN") is { Length: > 0 } token)
-            {
-                Properties["barnabas.metrics.token"] = token.TrimEnd('\r', '\n');
-            }
-
-            if (variable("POD_OIDC_SECRET") is { Length: > 0 } secret && _release.IsBroker(_id))
-            {
-                Properties["barnabas.console.oidc.client.secret"] = secret.TrimEnd('\r', '\n');
-            }
-
+            Properties = PodProperties.OfPod(_release, files, variable);
             files.RememberSecrets(_release);
             bool repeatsRestore = _release.Restore && File.Exists(Path.Combine(files.Data, DirectoryContents.RestoreFile));
             _hasData = !repeatsRestore && HoldsData(files.Data);

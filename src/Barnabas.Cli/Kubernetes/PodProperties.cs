@@ -1,4 +1,6 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Cli.Server;
 using Barnabas.Network.Sasl.Jaas;
 
 namespace Barnabas.Cli.Kubernetes;
@@ -66,19 +68,53 @@ internal static class PodProperties
         return properties;
     }
 
-    /// <summary>Why a node would refuse its settings, or null. Only a node has the variables and files of config providers.</summary>
-    public static string? FindError(Release release, PodFiles files)
+    /// <summary>The settings of the pod that has these variables.</summary>
+    public static Dictionary<string, string> OfPod(Release release, PodFiles files, Func<string, string?> variable)
     {
+        int id = release.IdOf(variable("POD_NAME") ?? "");
+        Dictionary<string, string> properties = Of(release, id, variable("POD_ZONE"), files);
+        if (variable("POD_METRICS_TOKEN") is { Length: > 0 } token)
+        {
+            properties["barnabas.metrics.token"] = token.TrimEnd('\r', '\n');
+        }
+
+        if (variable("POD_OIDC_SECRET") is { Length: > 0 } secret && release.IsBroker(id))
+        {
+            properties["barnabas.console.oidc.client.secret"] = secret.TrimEnd('\r', '\n');
+        }
+
+        return properties;
+    }
+
+    /// <summary>
+    /// Why a node would refuse its settings, or null. This is <c>server check</c> for a hook, which has the chart's Secrets, but
+    /// not the nodes' volumes, nor the variables and files of config providers.
+    /// </summary>
+    public static async Task<string?> FindErrorAsync(Release release, PodFiles files)
+    {
+        if (release.Config.ContainsKey("config.providers"))
+        {
+            return null;
+        }
+
         try
         {
-            foreach (int id in release.Config.ContainsKey("config.providers") ? [] : release.NodeIds.DistinctBy(Release.IsController))
+            foreach (int id in release.NodeIds.DistinctBy(Release.IsController))
             {
-                BrokerConfiguration.Parse(Of(release, id, zone: null, files));
+                var options = new BrokerOptions { Configuration = BrokerConfiguration.Parse(Of(release, id, zone: null, files)) };
+                if (release.HasExtras)
+                {
+                    NodeSetup.CheckSettings(options);
+                }
+                else
+                {
+                    await ServerCheckCommand.CheckAsync(options, readsDirectories: false);
+                }
             }
 
             return null;
         }
-        catch (ConfigurationException failure)
+        catch (Exception failure) when (ServerStartCommand.IsRefusal(failure))
         {
             return failure.Message;
         }

@@ -9,7 +9,7 @@ using Barnabas.Tools.Running;
 namespace Barnabas.Cli.Kubernetes;
 
 /// <summary>The hook before an upgrade or a rollback. The mounted ConfigMap still describes the present release.</summary>
-internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : Tool
+internal sealed class PrepareTool(Func<Release, PodFiles, Task<string?>> findError) : Tool
 {
     internal override string Name => "prepare";
 
@@ -47,7 +47,7 @@ internal sealed class PrepareTool(Func<Release, PodFiles, string?> findError) : 
             hook.Files.ReadAuthority();
         }
 
-        if (findError(next, hook.Files) is { } invalid)
+        if (await findError(next, hook.Files).ConfigureAwait(false) is { } invalid)
         {
             throw new ToolException($"The nodes would not start, so nothing was changed: {invalid}");
         }

@@ -48,6 +48,9 @@ internal sealed partial record Release
 
     public bool Auth { get; set; }
 
+    /// <summary>Whether the nodes get variables or files that a hook lacks. Only the hook before an upgrade is told.</summary>
+    public bool HasExtras { get; set; }
+
     public bool OpenRegistry { get; set; }
 
     /// <summary>Whether the cluster with <see cref="ClusterId"/> comes from the remote store, instead of starting empty.</summary>

@@ -25,11 +25,15 @@ internal sealed partial class RestoreAtStart(BrokerOptions options, RestoreAs wi
     private readonly BrokerConfiguration _node = options.Configuration;
     private readonly ILogger _logger = options.Logging.CreateLogger<RestoreAtStart>();
 
+    /// <summary>Whether the node's directories are empty, or hold a restore that has not finished.</summary>
+    public static bool LacksData(BrokerConfiguration node) =>
+        IsUnfinished(node) || !NodeConfiguration.DirectoriesOf(node).Any(path => Has(path, MetaProperties.FileName));
+
     /// <summary>Returns the options with which the node starts.</summary>
     /// <exception cref="BrokerStartException">The restore has failed, or was refused.</exception>
     public async Task<BrokerOptions> InContainerAsync()
     {
-        if (IsUnfinished() || !NodeConfiguration.DirectoriesOf(_node).Any(path => Has(path, MetaProperties.FileName)))
+        if (LacksData(_node))
         {
             bool isOnlyVoter = _node is { IsController: true, QuorumVoters.Count: <= 1, QuorumBootstrapServers.Count: 0 };
             await TryAsync(mayJoin: !isOnlyVoter);
@@ -44,7 +48,7 @@ internal sealed partial class RestoreAtStart(BrokerOptions options, RestoreAs wi
     /// <exception cref="BrokerStartException">The restore has failed, or was refused.</exception>
     public async Task<bool> TryAsync(bool mayJoin, params string[] flags)
     {
-        if (mayJoin && !IsUnfinished() && await IsOverAsync())
+        if (mayJoin && !IsUnfinished(_node) && await IsOverAsync())
         {
             LogOver(wish.ClusterId);
             return false;
@@ -67,7 +71,7 @@ internal sealed partial class RestoreAtStart(BrokerOptions options, RestoreAs wi
 
     private static bool Has(string directory, string file) => File.Exists(Path.Combine(directory, file));
 
-    private bool IsUnfinished() => Has(_node.MetadataLogDir, DirectoryContents.RestoreFile);
+    private static bool IsUnfinished(BrokerConfiguration node) => Has(node.MetadataLogDir, DirectoryContents.RestoreFile);
 
     /// <summary>Whether the restored cluster owns the store, and has run with this node or was planned without it.</summary>
     private async Task<bool> IsOverAsync()

@@ -167,11 +167,8 @@ internal sealed class RestoreTool : Tool
     {
         try
         {
-            var node = BrokerConfiguration.Parse(ServerProperties.Read(file, [], ContainerEnvironment.OfThisProcess()));
-
             // The node's start logs the warnings.
-            _ = new DataPlaces(isContainer: true).Check(node);
-            return node;
+            return new EffectiveSettings(file, [], ContainerEnvironment.OfThisProcess()).Configuration;
         }
         catch (Exception failure) when (failure is ConfigurationException or IOException or UnauthorizedAccessException)
         {

@@ -39,6 +39,34 @@ internal static class ContainerEnvironment
     public static string DefaultClusterId(IReadOnlyDictionary<string, string> environment) =>
         BitnamiVariables.ClusterId(BitnamiVariables.WithFileContents(environment)) ?? ClusterIdOfImage;
 
+    /// <summary>The variables with the values that they stand for. The text of a file that a variable names has no escapes.</summary>
+    /// <exception cref="ConfigurationException">Such a file cannot be read.</exception>
+    public static Dictionary<string, string> Resolve(IReadOnlyDictionary<string, string> environment)
+    {
+        Dictionary<string, string> unescaped = new(StringComparer.Ordinal);
+        foreach (var (name, text) in environment)
+        {
+            unescaped[name] = SetsKey(name) ? VariableValues.Read(KeyOf(name), text) : text;
+        }
+
+        return BitnamiVariables.WithFileContents(unescaped);
+    }
+
+    /// <summary>Words a misspelling, and names its variable and the right one if a variable has set the key.</summary>
+    public static string Describe(Misspelling misspelling, IReadOnlyDictionary<string, string> environment)
+    {
+        if (environment.Keys.Order(StringComparer.Ordinal).FirstOrDefault(name => SetsKey(name) && KeyOf(name) == misspelling.Key) is not { } variable)
+        {
+            return misspelling.Error;
+        }
+
+        string prefix = variable.StartsWith(BitnamiVariables.KeyPrefix, StringComparison.Ordinal) ? BitnamiVariables.KeyPrefix : Prefix;
+        string[] meant = Array.ConvertAll(misspelling.Meant, key => prefix + NameOf(key));
+        return meant.Length == 0
+            ? $"{variable}: {misspelling.Error}"
+            : $"{variable}: {misspelling.Error} As a variable, that is {string.Join(" or ", meant)}.";
+    }
+
     /// <summary>The configuration keys that the variables set.</summary>
     /// <exception cref="ConfigurationException">Two variables give one key different values.</exception>
     public static Dictionary<string, string> Properties(IReadOnlyDictionary<string, string> environment)
@@ -90,6 +118,10 @@ internal static class ContainerEnvironment
                 : $"{variable} leads to {path}, which cannot be read ({failure.Message.TrimEnd('.')}): mount it, readable for the container's user.");
         }
     }
+
+    /// <summary>The name of a key's variable, without its prefix.</summary>
+    private static string NameOf(string key) =>
+        key.Replace("_", "__", StringComparison.Ordinal).Replace("-", "___", StringComparison.Ordinal).Replace('.', '_').ToUpperInvariant();
 
     private static bool SetsKey(string variable) =>
         variable.StartsWith(Prefix, StringComparison.Ordinal) && !OtherVariables.Contains(variable)

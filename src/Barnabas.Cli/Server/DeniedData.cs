@@ -1,10 +1,11 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
 using Barnabas.Cli.Processes;
 using Barnabas.Cli.Storage;
 
 namespace Barnabas.Cli.Server;
 
-/// <summary>Explains a volume that belongs to the user of another image. Stateless.</summary>
+/// <summary>Finds directories that the node may not write, such as a volume that belongs to the user of another image. Stateless.</summary>
 internal static class DeniedData
 {
     /// <summary>Returns the remedy if the container's user may not write the node's directories, or null.</summary>
@@ -24,14 +25,35 @@ internal static class DeniedData
         return $"{denied} belongs to user {owner}, but this container runs as user {Posix.User}. {remedy}";
     }
 
-    private static string? FirstDenied(string directory)
+    /// <summary>Foresees the failure of a start's first write. A node goes on without any directory but that of its metadata, or its last.</summary>
+    /// <exception cref="BrokerStartException">This user can neither write nor create such a directory.</exception>
+    public static void Refuse(BrokerConfiguration node)
     {
-        string existing = Path.GetFullPath(directory);
-        while (!Directory.Exists(existing))
+        IReadOnlyList<string> needed = node.ZooKeeper.HasMetadataLog ? [node.MetadataLogDir] : node.LogDirs;
+        if (needed.Select(ExistingPart).Any(static path => Directory.Exists(path) && Posix.MayWrite(path)))
         {
-            existing = Path.GetDirectoryName(existing)!;
+            return;
         }
 
+        throw new BrokerStartException(
+            $"The log directories cannot be used: {ExistingPart(needed[0])} is not a directory that this user may write. "
+            + "Run the check as the node's user, change the permissions, or choose another directory in log.dirs.");
+    }
+
+    private static string ExistingPart(string directory)
+    {
+        string existing = Path.GetFullPath(directory);
+        while (!Path.Exists(existing) && Path.GetDirectoryName(existing) is { } parent)
+        {
+            existing = parent;
+        }
+
+        return existing;
+    }
+
+    private static string? FirstDenied(string directory)
+    {
+        string existing = ExistingPart(directory);
         if (!Posix.MayWrite(existing))
         {
             return existing;

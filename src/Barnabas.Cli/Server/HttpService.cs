@@ -33,14 +33,10 @@ internal sealed class HttpService : IAsyncDisposable
 
     private HttpService(string setting, BrokerConfiguration configuration, ILoggerFactory logging)
     {
-        _isOptional = setting.Split(':')[0] == Automatic;
-        var address = HttpAddress.Parse(setting == Automatic ? $"{Automatic}:{DefaultPort}" : setting);
-        if (!_isOptional)
-        {
-            // Fails before the broker touches its data.
-            WebFramework.Require();
-        }
+        _isOptional = IsOptional(setting);
 
+        // Fails before the broker touches its data.
+        HttpAddress address = AddressOf(setting);
         _opening = Task.Run(() =>
         {
             if (_isOptional)
@@ -55,9 +51,16 @@ internal sealed class HttpService : IAsyncDisposable
 
     /// <summary>Begins to open the port on another thread, while the broker starts. Returns null if no port is configured.</summary>
     public static HttpService? Begin(BrokerConfiguration configuration, ILoggerFactory logging) =>
-        configuration.Get(ListenersConfigs.HttpListener) is { Length: > 0 } setting
-            ? new(setting.Trim(), configuration, logging)
-            : null;
+        SettingOf(configuration) is { } setting ? new(setting, configuration, logging) : null;
+
+    /// <summary>Refuses what a start refuses before it binds the port.</summary>
+    public static void Check(BrokerConfiguration configuration, ILoggerFactory logging)
+    {
+        if (SettingOf(configuration) is { } setting && AddressOf(setting).HasTls)
+        {
+            _ = new HttpsCertificate(configuration, TimeProvider.System, logging.CreateLogger<HttpsCertificate>());
+        }
+    }
 
     /// <summary>Waits until the port is open, and returns the lines with its URL, or the reason why an optional console is off.</summary>
     /// <exception cref="BrokerStartException">A port that the operator chose cannot be opened.</exception>
@@ -86,6 +89,22 @@ internal sealed class HttpService : IAsyncDisposable
         {
             await _opening.Result.DisposeAsync();
         }
+    }
+
+    private static string? SettingOf(BrokerConfiguration configuration) =>
+        configuration.Get(ListenersConfigs.HttpListener) is { Length: > 0 } setting ? setting.Trim() : null;
+
+    private static bool IsOptional(string setting) => setting.Split(':')[0] == Automatic;
+
+    private static HttpAddress AddressOf(string setting)
+    {
+        var address = HttpAddress.Parse(setting == Automatic ? $"{Automatic}:{DefaultPort}" : setting);
+        if (!IsOptional(setting))
+        {
+            WebFramework.Require();
+        }
+
+        return address;
     }
 
     // These mention types that need ASP.NET Core, so they must not be compiled before it is found.

@@ -47,10 +47,13 @@ internal static class RefusedVariables
             not "false" when OfConfluentServer.Any(start => variable.StartsWith(start, StringComparison.Ordinal))
                 && !variable.EndsWith("_REPLICAS", StringComparison.Ordinal) =>
                 $"{variable} turns on a protection of Confluent Server that Barnabas does not have. Remove it; docs/security/README.md says what there is instead.",
-            _ when Corrected(variable) is { } meant && !properties.ContainsKey(ContainerEnvironment.KeyOf(meant)) =>
+            _ when Corrected(variable) is { } meant && IsMissed(ContainerEnvironment.KeyOf(meant), environment[variable]) =>
                 $"{variable} has no effect in this spelling: write {meant}, or remove the variable.",
             _ => null,
         };
+
+        bool IsMissed(string key, string value) =>
+            !properties.ContainsKey(key) && SettingEffect.WouldChange(BrokerConfiguration.Unchecked(properties), key, value);
     }
 
     /// <summary>

@@ -1,10 +1,16 @@
 using System.CommandLine;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Cli.Restoring;
+using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Cli.Server;
 
 /// <summary>The arguments that give the broker commands their configuration. Created for one command.</summary>
 internal sealed class ServerArguments
 {
+    public const string KubernetesFlag = "--kubernetes";
+
     private readonly Argument<FileInfo?> _file = new("config")
     {
         Description = "The broker's configuration: a server.properties file with Kafka's keys. Without it, a single broker for this machine.",
@@ -30,7 +36,14 @@ internal sealed class ServerArguments
         command.Add(_container);
     }
 
-    public bool HasAny(ParseResult parsed) => File(parsed) is not null || parsed.GetValue(_container) || parsed.GetValue(_overrides) is [_, ..];
+    /// <exception cref="ConfigurationException">The command line has settings, which a pod takes only from its chart.</exception>
+    public void RefuseInPod(ParseResult parsed)
+    {
+        if (File(parsed) is not null || parsed.GetValue(_container) || Overrides(parsed).Length > 0)
+        {
+            throw new ConfigurationException($"{KubernetesFlag} takes no file, --container or --override. Use config in the chart's values.");
+        }
+    }
 
     public string? File(ParseResult parsed) => parsed.GetValue(_file)?.FullName;
 
@@ -42,4 +55,27 @@ internal sealed class ServerArguments
 
     /// <inheritdoc cref="ServerProperties.Read"/>
     public Dictionary<string, string> Properties(ParseResult parsed) => ServerProperties.Read(File(parsed), Overrides(parsed), Container(parsed));
+
+    /// <exception cref="ConfigurationException">The node must not start with these settings.</exception>
+    public EffectiveSettings Settings(ParseResult parsed) => new(File(parsed), Overrides(parsed), Container(parsed));
+
+    /// <summary>The options with which the node starts, unless a pod or a restore changes them.</summary>
+    public BrokerOptions Options(ParseResult parsed, BrokerConfiguration configuration, ILoggerFactory logging)
+    {
+        var container = Container(parsed);
+        return new BrokerOptions
+        {
+            Configuration = configuration,
+            Logging = logging,
+            ClusterId = container is null ? null : ContainerEnvironment.ValueOf(container, ContainerEnvironment.ClusterId),
+            DefaultClusterId = container is null ? null : ContainerEnvironment.DefaultClusterId(container),
+            HasConfigurationFile = File(parsed) is not null || (container is not null && ServerProperties.HasMountedFile()),
+        };
+    }
+
+    /// <summary>The restore that a container's variable asks for; null if there is none.</summary>
+    public RestoreAs? Restore(ParseResult parsed) =>
+        Container(parsed) is { } container && ContainerEnvironment.ValueOf(container, ContainerEnvironment.RestoreAs) is { } wish
+            ? RestoreAs.Parse(wish)
+            : null;
 }

@@ -26,7 +26,7 @@ internal static class ServerProperties
     {
         if (environment is not null)
         {
-            return OfContainer(file, overrides, BitnamiVariables.WithFileContents(environment), root);
+            return OfContainer(file, overrides, ContainerEnvironment.Resolve(environment), root);
         }
 
         Dictionary<string, string> properties = file is null ? new(StringComparer.Ordinal) : PropertiesReader.ReadFile(file);

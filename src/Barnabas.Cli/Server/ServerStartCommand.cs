@@ -17,7 +17,6 @@ namespace Barnabas.Cli.Server;
 internal static partial class ServerStartCommand
 {
     private const int ExitFailure = 1;
-    private const string KubernetesFlag = "--kubernetes";
 
     public static Command Create()
     {
@@ -28,16 +27,19 @@ internal static partial class ServerStartCommand
             + "  barnabas server start --daemon config/server.properties --override log.dirs=/var/lib/barnabas");
         var options = new StartOptions(ServerKind.Broker);
         arguments.AddTo(command);
-        command.Add(new Option<bool>(KubernetesFlag) { Description = "Runs as a pod of the Helm chart, which supplies the configuration." });
+        command.Add(new Option<bool>(ServerArguments.KubernetesFlag) { Description = "Runs as a pod of the Helm chart, which supplies the configuration." });
         options.AddTo(command);
         command.SetAction((parsed, cancellation) => options.RunAsync(parsed, arguments.File(parsed), stop => RunAsync(arguments, parsed, stop), cancellation));
         return command;
     }
 
+    /// <summary>Whether a failure's message tells the user why the node does not start.</summary>
+    public static bool IsRefusal(Exception failure) => failure is ConfigurationException or BrokerStartException or FileNotFoundException;
+
     private static async Task<int> RunAsync(ServerArguments arguments, ParseResult parsed, CancellationToken cancellation)
     {
         var container = arguments.Container(parsed);
-        bool isPod = parsed.GetValue<bool>(KubernetesFlag);
+        bool isPod = parsed.GetValue<bool>(ServerArguments.KubernetesFlag);
         using var logging = ConsoleLogging.Create(
             isPod || container is not null ? Environment.GetEnvironmentVariable(ContainerEnvironment.RootLogLevel) : null);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -52,23 +54,16 @@ internal static partial class ServerStartCommand
         {
             PodNode? pod = isPod ? OpenPod(arguments, parsed) : null;
             configuration = pod is null ? Configure(arguments, parsed, logging) : BrokerConfiguration.Parse(pod.Properties);
-            BrokerOptions options = new()
-            {
-                Configuration = configuration,
-                Logging = logging,
-                ClusterId = container is null ? null : ContainerEnvironment.ValueOf(container, ContainerEnvironment.ClusterId),
-                DefaultClusterId = container is null ? null : ContainerEnvironment.DefaultClusterId(container),
-                HasConfigurationFile = arguments.File(parsed) is not null || (container is not null && ServerProperties.HasMountedFile()),
-            };
+            BrokerOptions options = arguments.Options(parsed, configuration, logging);
             await using var http = HttpService.Begin(configuration, logging);
             if (pod is not null)
             {
                 await http!.PublishAsync(pod.Status);
                 options = await pod.PrepareAsync(options, stop.Token);
             }
-            else if (container is not null && ContainerEnvironment.ValueOf(container, ContainerEnvironment.RestoreAs) is { } wish)
+            else if (arguments.Restore(parsed) is { } wish)
             {
-                options = await new RestoreAtStart(options, RestoreAs.Parse(wish), stop.Token).InContainerAsync();
+                options = await new RestoreAtStart(options, wish, stop.Token).InContainerAsync();
             }
 
             await using var watch = pod is null ? null : new PodWatch(pod, options, stop);
@@ -100,7 +95,7 @@ internal static partial class ServerStartCommand
             // The broker was told to stop while it was starting. Everything it had opened is closed again.
             return 0;
         }
-        catch (Exception failure) when (failure is ConfigurationException or BrokerStartException or FileNotFoundException)
+        catch (Exception failure) when (IsRefusal(failure))
         {
             // Writes the queued log entries, so that the reason is the last line.
             logging.Dispose();
@@ -118,15 +113,16 @@ internal static partial class ServerStartCommand
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static IAsyncDisposable PushMetrics(KafkaBroker broker, ILoggerFactory logging) => new OtlpExport(broker, TimeProvider.System, logging.CreateLogger<OtlpExport>());
 
-    private static PodNode OpenPod(ServerArguments arguments, ParseResult parsed) => arguments.HasAny(parsed)
-        ? throw new ConfigurationException($"{KubernetesFlag} takes no file, --container or --override. Use config in the chart's values.")
-        : PodNode.OfThisProcess();
+    private static PodNode OpenPod(ServerArguments arguments, ParseResult parsed)
+    {
+        arguments.RefuseInPod(parsed);
+        return PodNode.OfThisProcess();
+    }
 
     private static BrokerConfiguration Configure(ServerArguments arguments, ParseResult parsed, ILoggerFactory logging)
     {
-        Dictionary<string, string> properties = arguments.Properties(parsed);
-        var configuration = BrokerConfiguration.Parse(properties);
-        MisspeltDirectories.Refuse(configuration);
+        EffectiveSettings settings = arguments.Settings(parsed);
+        BrokerConfiguration configuration = settings.Configuration;
         var container = arguments.Container(parsed);
         if (arguments.File(parsed) is null && container is null)
         {
@@ -134,13 +130,12 @@ internal static partial class ServerStartCommand
             Console.WriteLine($"No configuration file was named: this is a single broker for this machine, with its data in {string.Join(", ", configuration.LogDirs)}");
         }
 
-        var places = new DataPlaces(isContainer: container is not null);
         ILogger logger = logging.CreateLogger<DataPlaces>();
-        places.Check(configuration).ForEach(warning => LogPlace(logger, warning));
+        settings.Warnings.ForEach(warning => LogPlace(logger, warning));
         if (arguments.File(parsed) is null
             && container is not null
             && ContainerEnvironment.ValueOf(container, EffectiveSettings.Variable) is { } path
-            && EffectiveSettings.Write(path, properties, places) is { } reason)
+            && settings.Write(path) is { } reason)
         {
             LogSettingsNotWritten(logger, reason);
         }
@@ -149,7 +144,7 @@ internal static partial class ServerStartCommand
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Warning}")]
-    private static partial void LogPlace(ILogger logger, string warning);
+    public static partial void LogPlace(ILogger logger, string warning);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The effective settings are not written to a file: {Reason}")]
     private static partial void LogSettingsNotWritten(ILogger logger, string reason);

@@ -1,5 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
+using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Lifecycle;
+using Barnabas.Cli.Server;
 using Barnabas.Protocol.Wire;
 using Barnabas.Storage.Directories;
 using Barnabas.Storage.Disk;
@@ -24,9 +27,11 @@ internal sealed class InfoTool : Tool
 
     private Option<string?> Config { get; } = Flags.Text("--config", "file", "The node's configuration, a server.properties file.");
 
-    internal override Task<int> RunAsync(Invocation run)
+    internal override async Task<int> RunAsync(Invocation run)
     {
-        string[] directories = NodeConfiguration.DirectoriesOf(NodeConfiguration.Load(run.Require(Config)));
+        string file = run.Require(Config);
+        BrokerConfiguration node = NodeConfiguration.Load(file);
+        string[] directories = NodeConfiguration.DirectoriesOf(node);
         List<string> found = [];
         List<string> problems = [];
         List<string> journals = [];
@@ -67,7 +72,30 @@ internal sealed class InfoTool : Tool
             WriteList(writer, journals.Count == 1 ? "Found journal:" : "Found journals:", journals);
             WriteList(writer, problems.Count == 1 ? "Found problem:" : "Found problems:", problems);
         });
-        return Task.FromResult(problems.Count == 0 ? 0 : ToolRunner.Failure);
+        if (problems.Count > 0)
+        {
+            return ToolRunner.Failure;
+        }
+
+        if (!EffectiveSettings.HasWritten(file))
+        {
+            await RequireStartAsync(node);
+        }
+
+        return 0;
+    }
+
+    /// <summary>Operators take this command's success to mean that the node will start.</summary>
+    private static async Task RequireStartAsync(BrokerConfiguration node)
+    {
+        try
+        {
+            await ServerCheckCommand.CheckAsync(new BrokerOptions { Configuration = node }, readsDirectories: true);
+        }
+        catch (Exception failure) when (ServerStartCommand.IsRefusal(failure))
+        {
+            throw new ToolException($"The node would not start: {failure.Message}", failure);
+        }
     }
 
     private static (MetaProperties? Meta, string? Problem, string? Journal) Look(string directory, List<string> found)

@@ -133,7 +133,7 @@ internal sealed class ReplayJournalTool : Tool
         try
         {
             var variables = run.Has(Container) ? ContainerEnvironment.OfThisProcess() : null;
-            var node = BrokerConfiguration.Parse(ServerProperties.Read(run.Get(Config), run.All(Override), variables));
+            var node = new EffectiveSettings(run.Get(Config), run.All(Override), variables).Configuration;
 
             // The metadata directory may have been a log directory at the time of the crash.
             return node.IsBroker ? NodeConfiguration.DirectoriesOf(node) : [node.MetadataLogDir];

@@ -68,7 +68,7 @@ internal sealed record Snapshot(OffsetAndEpoch Id, long Timestamp, VoterSetState
     }
 
     /// <summary>Returns the batch at a position, or only its beginning if its length cannot be right.</summary>
-    private static ReadOnlyMemory<byte> ReadBatch(IDiskFile file, long position, ref byte[] buffer)
+    internal static ReadOnlyMemory<byte> ReadBatch(IDiskFile file, long position, ref byte[] buffer)
     {
         int read = file.Read(buffer.AsSpan(0, RecordBatchHeader.Size), position);
         int size = read == RecordBatchHeader.Size ? new RecordBatchHeader(buffer).SizeInBytes : 0;

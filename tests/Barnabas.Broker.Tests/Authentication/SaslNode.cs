@@ -1,4 +1,5 @@
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Errors;
@@ -56,7 +57,7 @@ internal sealed class SaslNode : IAsyncDisposable
             [PlainKey] = $"{PlainModule} required user_alice={Password} user_bob={Password};",
         };
         Array.ForEach(settings, setting => all[setting.Key] = setting.Value);
-        _broker = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(all), Logging = _log, Time = Time, SystemProperties = JavaOptions.Parse(KafkaOpts) });
+        _broker = await CheckedStart.StartAsync(new() { Configuration = BrokerConfiguration.Parse(all), Logging = _log, Time = Time, SystemProperties = JavaOptions.Parse(KafkaOpts) });
     }
 
     public T Client<T>(T options, SaslOptions sasl)

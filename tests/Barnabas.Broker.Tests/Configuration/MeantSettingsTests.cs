@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
 using Barnabas.Broker.Configuration;
 
 namespace Barnabas.Broker.Tests.Configuration;
@@ -26,12 +28,12 @@ public sealed class MeantSettingsTests : IDisposable
     [InlineData("retention.hours=-1", "write log.retention.hours")]
     [InlineData("log.segment.ms=5", "write log.roll.ms")]
     [InlineData("remote.storage.enable=true", "set it on each topic")]
-    [InlineData("share.auto.offset.reset=earliest", "set it on each group")]
+    [InlineData("share.auto.offset.reset=latest", "set it on each group")]
     [InlineData("authorizer.clas.name=a", "resembles authorizer.class.name")]
     [InlineData("LOG_RETENTOIN_MS=-1", "resembles log.retention.ms")]
     [InlineData("log.retention.hs=5", "log.retention.ms or log.retention.minutes or log.retention.hours and convert the value")]
-    [InlineData("log.retention.mins=10080", "log.retention.minutes or log.retention.hours and convert the value")]
-    [InlineData("retention.mins=10080", "log.retention.minutes or log.retention.hours and convert the value")]
+    [InlineData("log.retention.mins=20160", "log.retention.minutes or log.retention.hours and convert the value")]
+    [InlineData("retention.mins=20160", "log.retention.minutes or log.retention.hours and convert the value")]
     [InlineData("log.retention.days=365\nlog.retention.hours=365", "log.retention.hours and convert the value")]
     [InlineData("offsets.retention.ms=5", "Write offsets.retention.minutes and convert the value")]
     [InlineData("authorizer.class=a", "write authorizer.class.name")]
@@ -41,6 +43,14 @@ public sealed class MeantSettingsTests : IDisposable
     [InlineData("listener.name.client.ssl.client.aut=required", "resembles listener.name.client.ssl.client.auth")]
     [InlineData("listeners.name.client.ssl.client.auth=required", "resembles listener.name.client.ssl.client.auth")]
     [InlineData("listener.name.client.plian.sasl.jaas.config=a", "resembles listener.name.client.plain.sasl.jaas.config")]
+    [InlineData("min.insync.replica=1", "resembles min.insync.replicas")]
+    [InlineData("segment.ms=604800000", "write log.roll.ms")]
+    [InlineData("auto.create.topic.enable=true\nauto.create.topics.enable=false", "resembles auto.create.topics.enable")]
+    [InlineData("auto.create.topic.enable=yes", "resembles auto.create.topics.enable")]
+    [InlineData("create.topic.policy.class=org.example.Policy", "write create.topic.policy.class.name")]
+    [InlineData("ssl.client.auth=required\nlistener.name.typo.ssl.client.auth=required", "no listener TYPO")]
+    [InlineData("max.connections=5\nlistener.name.CLIENT.max.connections=5", "write listener.name.client.max.connections")]
+    [InlineData("listener.name.typo.ssl.endpoint.identification.algorithm=", "no listener TYPO")]
     [InlineData("ssl.key.password=${env:KEY}", "config.providers")]
     [InlineData(@"ssl.principal.mapping.rules=RULE:^CN=\s*(.*)$/$1/", "line 5 (ssl.principal.mapping.rules) has a backslash")]
     [InlineData("broker.rack=\"a\"", "line 5 (broker.rack) has quotes")]
@@ -68,6 +78,48 @@ public sealed class MeantSettingsTests : IDisposable
     [InlineData("confluent.license.topic.replication.factor=1\nbroker.users=User:a\nfollower.replication.throttled.replicas=none")]
     [InlineData("strimzi.authorization.client.id=a\nclient.quota.callback.static.produce=1\nkafka.csv.metrics.dir=/a\nnode.ip=10.0.0.1")]
     public void A_file_that_means_what_it_says_is_accepted(string lines) => Assert.Empty(Load(lines).Errors);
+
+    [Theory]
+    [InlineData("listener.name.internal.ssl.endpoint.identification.algorithm=\nssl.endpoint.identification.algorithm=")]
+    [InlineData("listener.name.CLIENT.ssl.keystore.type=PEM\nssl.keystore.type=PEM")]
+    [InlineData("listener.name.typo.ssl.client.auth=none")]
+    [InlineData("listener.name.OTHER.ssl.client.auth=required")]
+    [InlineData("auto.create.topic.enable=TRUE")]
+    [InlineData("num.partition=1")]
+    [InlineData("num.network.thread=17")]
+    [InlineData("retention.ms=86400000\nlog.retention.hours=24")]
+    [InlineData("retention.hours=24\nlog.retention.ms=5")]
+    [InlineData("log.retention.days=7")]
+    [InlineData("log.retention.mins=60\nlog.retention.hours=1")]
+    [InlineData("remote.storage.enable=false")]
+    public void A_misspelt_key_whose_right_spelling_would_change_nothing_is_a_warning(string lines) =>
+        Assert.Contains(lines.Split('=')[0], Assert.Single(Load(lines).HarmlessMisspellings));
+
+    /// <summary>A key that the code asks for by name in this way changes something even with its declared default.</summary>
+    [Fact]
+    public void Every_key_whose_presence_counts_is_known_to_count()
+    {
+        string[] sources = Directory.GetFiles(Path.Combine(Repository.Root, "src", "Barnabas.Broker"), "*.cs", SearchOption.AllDirectories);
+        HashSet<string> asked =
+        [
+            .. from path in sources
+               from call in Regex.Matches(File.ReadAllText(path), @"\b(IsSet|GetIfSet|BufferBytes|File\.ContainsKey)\((\w+Configs\.)?(?<field>[A-Z]\w+)")
+               select call.Groups["field"].Value,
+        ];
+        string[] keys =
+        [
+            .. from type in typeof(ConfigKey).Assembly.GetTypes()
+               where type.Namespace == "Barnabas.Broker.Configuration.Definitions"
+               from field in type.GetFields(BindingFlags.Public | BindingFlags.Static)
+               where asked.Contains(field.Name) && field.FieldType.IsAssignableTo(typeof(ConfigKey))
+               select ((ConfigKey)field.GetValue(null)!).Name,
+        ];
+
+        // These have no default, or are judged together with their synonyms.
+        string[] others = ["node.id", "log.dir", "log.dirs", "log.retention.ms", "log.retention.minutes", "log.retention.hours", "log.roll.ms", "log.roll.hours"];
+        Assert.Contains("default.replication.factor", keys);
+        Assert.Empty(keys.Where(static key => ConfigTable.Broker.TryFind(key, out _)).Except(SettingEffect.OfChoice).Except(others));
+    }
 
     [Fact]
     public void No_key_can_lose_its_last_letter_unnoticed()

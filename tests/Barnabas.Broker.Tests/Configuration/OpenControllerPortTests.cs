@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Testing.Disks;
 
 namespace Barnabas.Broker.Tests.Configuration;
@@ -63,6 +64,6 @@ public sealed class OpenControllerPortTests
             {listeners}
             """);
         var options = new BrokerOptions { Configuration = BrokerConfiguration.Parse(properties), Disk = _disk, Logging = _log };
-        await using var node = await KafkaBroker.StartAsync(options);
+        await using var node = await CheckedStart.StartAsync(options);
     }
 }

@@ -64,7 +64,7 @@ public sealed class KafkaBrokerTests
             ["log.dirs"] = broker.DataDirectory,
         });
 
-        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => KafkaBroker.StartAsync(new BrokerOptions { Configuration = second }));
+        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => CheckedStart.StartAsync(new BrokerOptions { Configuration = second }));
         Assert.Contains(broker.DataDirectory, refusal.Message);
     }
 
@@ -79,7 +79,7 @@ public sealed class KafkaBrokerTests
             ["log.dirs"] = broker.DataDirectory,
         });
 
-        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => KafkaBroker.StartAsync(new BrokerOptions { Configuration = other }));
+        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => CheckedStart.StartAsync(new BrokerOptions { Configuration = other }));
         Assert.Contains("belongs to node 1", refusal.Message);
     }
 
@@ -95,7 +95,7 @@ public sealed class KafkaBrokerTests
             ["authorizer.class.name"] = "org.example.Guard",
         });
 
-        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => KafkaBroker.StartAsync(new BrokerOptions { Configuration = guarded }));
+        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => CheckedStart.StartAsync(new BrokerOptions { Configuration = guarded }));
         Assert.Contains("set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer", refusal.Message);
         Assert.False(Directory.Exists(directory));
     }
@@ -115,7 +115,7 @@ public sealed class KafkaBrokerTests
             ["log.dirs"] = stopped.DataDirectory,
         });
 
-        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => KafkaBroker.StartAsync(new BrokerOptions { Configuration = configuration }));
+        var refusal = await Assert.ThrowsAsync<BrokerStartException>(() => CheckedStart.StartAsync(new BrokerOptions { Configuration = configuration }));
         Assert.Contains($"another process listens on port {taken.Port}", refusal.Message);
         Assert.Equal(left, await File.ReadAllTextAsync(marker, TestContext.Current.CancellationToken));
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Broker.Configuration;
+using Barnabas.Broker.Tests.Embedding;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
@@ -88,7 +89,7 @@ public sealed class RollingSecurityTests : IAsyncDisposable
             controller.quorum.voters={string.Join(',', Ids.Select(voter => $"{voter}@{AddressOf(voter, controllers[0])}"))}
             {security}
             """.Replace('\\', '/'));
-        _nodes[id - 1] = await KafkaBroker.StartAsync(new() { Configuration = BrokerConfiguration.Parse(properties), ClusterId = "4L6g3nShT-eMCtK--X86sw" }).WaitAsync(TimeSpan.FromMinutes(2));
+        _nodes[id - 1] = await CheckedStart.StartAsync(new() { Configuration = BrokerConfiguration.Parse(properties), ClusterId = "4L6g3nShT-eMCtK--X86sw" }).WaitAsync(TimeSpan.FromMinutes(2));
     }
 
     private async Task RollAsync(int round, AdminClient admin)

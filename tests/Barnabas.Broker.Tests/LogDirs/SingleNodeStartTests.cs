@@ -113,7 +113,7 @@ public sealed class SingleNodeStartTests : IAsyncDisposable
         await RunWithTopicAsync();
         _failingLookups = int.MaxValue;
         BrokerOptions options = OptionsOf("transaction.state.log.num.partitions=1", "offsets.topic.num.partitions=1");
-        _node = await KafkaBroker.StartAsync(options with { HasConfigurationFile = hasFile });
+        _node = await CheckedStart.StartAsync(options with { HasConfigurationFile = hasFile });
 
         await ZooKeeperSite.CallAsync(_node, new FindCoordinatorRequest { Key = "key", KeyType = keyType }, 2);
 
@@ -126,7 +126,7 @@ public sealed class SingleNodeStartTests : IAsyncDisposable
     public async Task Queues_need_no_settings_and_have_dead_letters_without_a_configuration_file(bool hasFile, int shareVersion)
     {
         BrokerOptions options = OptionsOf("offsets.topic.replication.factor=1", "share.coordinator.state.topic.num.partitions=1");
-        _node = await KafkaBroker.StartAsync(options with { HasConfigurationFile = hasFile });
+        _node = await CheckedStart.StartAsync(options with { HasConfigurationFile = hasFile });
 
         await ZooKeeperSite.CallAsync(
             _node, new FindCoordinatorRequest { KeyType = 2, CoordinatorKeys = ["g:4L6g3nShT-eMCtK--X86sw:0"] }, 6);
@@ -169,7 +169,7 @@ public sealed class SingleNodeStartTests : IAsyncDisposable
         await _node!.StopAsync();
     }
 
-    private async Task StartAsync(params string[] settings) => _node = await KafkaBroker.StartAsync(OptionsOf(settings));
+    private async Task StartAsync(params string[] settings) => _node = await CheckedStart.StartAsync(OptionsOf(settings));
 
     private Task<long> ProduceAsync() => ZooKeeperSite.ProduceAsync(_node!, "orders");
 

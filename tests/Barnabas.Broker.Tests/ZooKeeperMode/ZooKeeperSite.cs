@@ -82,7 +82,7 @@ internal sealed class ZooKeeperSite : IAsyncDisposable
         string[] all = [$"zookeeper.connect={Server.Address}/kafka", "listeners=PLAINTEXT://127.0.0.1:0", $"log.dirs={DirectoryOf(name)}", "log.retention.ms=-1", .. CommonSettings, .. settings];
         var properties = all.Select(static line => line.Split('=', 2)).GroupBy(static pair => pair[0], static pair => pair[1])
             .Where(static values => values.Last().Length > 0).ToDictionary(static values => values.Key, static values => values.Last());
-        return _nodes[name] = await KafkaBroker.StartAsync(
+        return _nodes[name] = await CheckedStart.StartAsync(
             new() { Configuration = BrokerConfiguration.Parse(properties), SystemProperties = SystemProperties, Disk = Disk, Dialer = Dialer, Logging = Logging });
     }
 

@@ -44,6 +44,21 @@ public sealed class RenderingTests
         Assert.Equal(ports, string.Join(' ', Regex.Matches(string.Concat(open), @"\d+").Select(static port => port.Value)));
     }
 
+    [Theory]
+    [InlineData("tls.secret=tls,auth.secret=users", false)]
+    [InlineData("env[0].name=KAFKA_OPTS", true)]
+    [InlineData("envFrom[0].secretRef.name=store", true)]
+    [InlineData("extraVolumeMounts[0].name=keytab", true)]
+    [InlineData("initContainers[0].name=fetch", true)]
+    public async Task Check_before_an_upgrade_is_told_if_the_nodes_have_files_that_it_lacks(string values, bool hasExtras)
+    {
+        string manifests = (await HelmAsync(values, "template")).Succeeded().Out;
+
+        string hook = Assert.Single(manifests.Split("\n---\n"), static manifest => manifest.Contains("pre-upgrade"));
+        Assert.Contains("\"prepare\",\"--next\",\"{", hook);
+        Assert.Equal(hasExtras, hook.Contains("\\\"hasExtras\\\":true"));
+    }
+
     [Fact]
     public async Task Restore_names_the_new_cluster()
     {

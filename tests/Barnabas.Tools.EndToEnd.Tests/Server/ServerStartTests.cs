@@ -53,6 +53,54 @@ public sealed partial class ServerStartTests : IDisposable
         Assert.Contains("belongs to cluster 4L6g3nShT-eMCtK--X86sw", (await other.EndAsync()).Failed().Error);
     }
 
+    /// <summary>One mistake for each stage of a start. The fixtures of the broker's tests compare the two for the others.</summary>
+    [Theory]
+    [InlineData("broker.rack=\"a\"", "has quotes")]
+    [InlineData("retention.ms=-1", "write log.retention.ms")]
+    [InlineData("log.dirs=~/data", "home directory")]
+    [InlineData("barnabas.http.listener=nowhere", "write host:port")]
+    [InlineData("barnabas.http.listener=https://127.0.0.1:0", "has no certificate")]
+    [InlineData("listeners=SSL://127.0.0.1:0,C://127.0.0.1:0\ncontroller.listener.names=C\ninter.broker.listener.name=SSL", "anybody's requests")]
+    public async Task Check_refuses_a_file_in_the_words_of_the_start(string lines, string words)
+    {
+        string file = WriteSettings(lines);
+
+        await using var check = Start("server", "check", file);
+        string refusal = (await check.EndAsync()).Failed().Error;
+
+        Assert.Contains(words, refusal);
+        Assert.False(Directory.Exists(Path.Combine(_home, "data")));
+        await using var start = Start("server", "start", file);
+        Assert.Equal(refusal, (await start.EndAsync()).Failed().Error);
+    }
+
+    [Fact]
+    public async Task Check_runs_beside_its_node()
+    {
+        string file = WriteSettings("");
+        await using var broker = Start("server", "start", file);
+        await broker.SeeAsync("Barnabas listens on");
+
+        await using var same = Start("server", "check", "--daemon", file, "--override", "delete.topics.enable=true");
+        Assert.Contains("It resembles delete.topic.enable", (await same.EndAsync()).Succeeded().Out);
+        await using var other = Start("server", "check", file, "--override", "node.id=2");
+        Assert.Contains("belongs to node 1", (await other.EndAsync()).Failed().Error);
+        await using var unwritable = Start("server", "check", file, "--override", $"log.dirs={file}/data");
+        Assert.Contains("The log directories cannot be used", (await unwritable.EndAsync()).Failed().Error);
+        await using var info = RealTool.Start("storage", "info", "--config", WriteSettings("authorizer.class.name=org.example.Guard"));
+        Assert.Contains("The node would not start", (await info.EndAsync()).Failed().Error);
+
+        broker.Terminate();
+        (await broker.EndAsync()).Succeeded();
+    }
+
+    private string WriteSettings(string lines)
+    {
+        string file = Path.Combine(_home, "server.properties");
+        File.WriteAllText(file, $"node.id=1\nlisteners=PLAINTEXT://127.0.0.1:0\nlog.dirs={_home}/data\n{lines}\n");
+        return file;
+    }
+
     /// <summary>With this test's home directory, and nothing else in the environment than what the arguments begin with.</summary>
     private RealTool Start(params string[] arguments)
     {

@@ -5,6 +5,7 @@ using Barnabas.Broker.Lifecycle;
 using Barnabas.Broker.Monitoring;
 using Barnabas.Cli.Kubernetes;
 using Barnabas.Metadata.Images;
+using Barnabas.Testing.Security;
 using Barnabas.Testing.Time;
 using Barnabas.Tools.Running;
 
@@ -61,6 +62,44 @@ public sealed class PodNodeTests : IDisposable
         Assert.Equal("oid", node.OfListener("CLIENT").Text("sasl.oauthbearer.sub.claim.name"));
         Assert.Equal("a,b", properties["barnabas.console.oidc.scopes"]);
         Assert.Equal("registered", properties["barnabas.console.oidc.client.secret"]);
+    }
+
+    [Theory]
+    [InlineData("authorizer.class.name", "org.example.Guard", true, "cannot load Java classes")]
+    [InlineData("listener.name.client.sasl.enabled.mechanisms", "PLAIN", false, "has no users")]
+    [InlineData("listener.name.client.sasl.enabled.mechanisms", "PLAIN", true, null)]
+    [InlineData("barnabas.http.listener", "https://:9080", false, "has no certificate")]
+    [InlineData("num.partitions", "3", false, null)]
+    public async Task Hook_runs_the_checks_of_a_start_for_which_it_has_the_files(string key, string value, bool hasExtras, string? words)
+    {
+        Write($"{_root.Path}/etc/barnabas/users/node", "secret");
+        Release next = Three with { Auth = true, HasExtras = hasExtras, Config = new() { [key] = JsonElement.Parse($"\"{value}\"") } };
+
+        string? error = await PodProperties.FindErrorAsync(next, Files);
+
+        Assert.Equal(words is null, error is null);
+        Assert.Contains(words ?? "", error ?? "");
+    }
+
+    [Fact]
+    public async Task Hook_accepts_a_release_with_TLS_logins_and_an_identity_provider()
+    {
+        var authority = new TestAuthority();
+        using var certificate = authority.Issue("kafka", "*.kafka-nodes.shop.svc.invalid");
+        Write($"{_root.Path}/etc/barnabas/users/node", "secret");
+        Write(Files.Key, TestAuthority.PemOf(certificate));
+        Write(Files.Certificate, certificate.ExportCertificatePem());
+        Write(Files.Authority, authority.Certificate.ExportCertificatePem());
+        var next = Release.Parse("""
+            { "name": "kafka", "namespace": "shop", "clusterDomain": "invalid", "clusterId": "tUhPDcXgTYqq51kyxS8Cjg", "controllers": 3,
+              "auth": true, "tls": true, "dedicated": true, "brokers": 3,
+              "oidc": { "audience": "kafka", "clientId": "console", "issuer": "https://127.0.0.1:1", "jwksUrl": "https://127.0.0.1:1/keys",
+                        "publicUrl": "https://console.invalid", "scopes": [], "userClaim": "sub" } }
+            """);
+
+        Assert.Null(await PodProperties.FindErrorAsync(next, Files));
+        File.Delete(Files.Key);
+        Assert.Contains("ssl.key.location", await PodProperties.FindErrorAsync(next, Files));
     }
 
     /// <summary>The chart relies on this when it leaves the pods running.</summary>

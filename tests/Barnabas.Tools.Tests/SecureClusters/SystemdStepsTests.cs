@@ -42,6 +42,14 @@ public sealed class SystemdStepsTests : IDisposable
     }
 
     [Fact]
+    public void Reload_restarts_the_node_only_after_the_check_of_its_own_file() => Assert.All([Unit, Page], static text =>
+    {
+        string check = Find(text, "ExecStart=(.+ server start .+)").Replace(" server start ", " server check ", StringComparison.Ordinal);
+
+        Assert.Contains($"\nExecReload={check}\nExecReload=+systemctl --no-block restart %n\n", text);
+    });
+
+    [Fact]
     public void Only_root_and_the_service_may_read_the_settings()
     {
         string settings = Find(Unit, "ExecStart=.* server start (.+)");

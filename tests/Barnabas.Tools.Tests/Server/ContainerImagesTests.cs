@@ -161,10 +161,62 @@ public sealed class ContainerImagesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("KAFKA_RETENTION_MS=-1", "write log.retention.ms")]
-    [InlineData("KAFKA_CFG_AUTHORISER_CLASS_NAME=a", "resembles authorizer.class.name")]
-    public void A_variable_that_was_meant_for_a_key_stops_the_start(string variable, string words) =>
-        Assert.Contains(words, Assert.Throws<ConfigurationException>(() => BrokerConfiguration.Parse(Read(variable))).Message);
+    [InlineData("KAFKA_RETENTION_MS=-1", "KAFKA_LOG_RETENTION_MS")]
+    [InlineData("KAFKA_CFG_AUTHORISER_CLASS_NAME=a", "KAFKA_CFG_AUTHORIZER_CLASS_NAME")]
+    [InlineData("KAFKA_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH=required", "KAFKA_LISTENER_NAME_SASL__SSL_SSL_CLIENT_AUTH")]
+    [InlineData(
+        "KAFKA_LISTENER_NAME_SASL__SSL_SCRAM_SHA_512_SASL_JAAS_CONFIG=a", "KAFKA_LISTENER_NAME_SASL__SSL_SCRAM___SHA___512_SASL_JAAS_CONFIG")]
+    public void A_variable_that_was_meant_for_a_key_stops_the_start(string variable, string meant)
+    {
+        var variables = Variables(variable, "KAFKA_LISTENERS=PLAINTEXT://:9092,SASL_SSL://:9093");
+
+        string message = Assert.Throws<ConfigurationException>(() => new EffectiveSettings(null, [], variables, _root)).Message;
+
+        Assert.StartsWith($"{variable.Split('=')[0]}: ", message);
+        Assert.EndsWith($"that is {meant}.", message);
+    }
+
+    [Fact]
+    public void A_misspelt_variable_that_would_change_nothing_does_not_stop_the_start()
+    {
+        var settings = new EffectiveSettings(null, [], Variables("KAFKA_DELETE_TOPICS_ENABLE=true", "KAKFA_NUM_PARTITIONS=1"), _root);
+
+        Assert.EndsWith("that is KAFKA_DELETE_TOPIC_ENABLE.", Assert.Single(settings.Configuration.HarmlessMisspellings));
+    }
+
+    /// <summary>As Java reads the file that <c>kafka.docker.KafkaDockerWrapper</c> of Kafka 4.4 writes.</summary>
+    [Theory]
+    [InlineData("KAFKA_SASL_JAAS_CONFIG", "M required \\\n  a=\"b\" \\\r\nc=\"d\";\\\n", "M required a=\"b\" c=\"d\";")]
+    [InlineData("KAFKA_SASL_JAAS_CONFIG", @"M required \ a=\""b\\\\c\"";", @"M required  a=""b\\c"";")]
+    [InlineData("KAFKA_SSL_PRINCIPAL_MAPPING_RULES", @"RULE:^CN=(\\w+)\\.shop\$/$1/L", @"RULE:^CN=(\w+)\.shop$/$1/L")]
+    [InlineData("KAFKA_SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES", "RULE:[1:$1](a\\\\.b)s/a/b/,\\\n DEFAULT", @"RULE:[1:$1](a\.b)s/a/b/,DEFAULT")]
+    [InlineData("KAFKA_SUPER_USERS", @"User\:CN\=M\u00fcller\\, Jo", @"User:CN=Müller\, Jo")]
+    [InlineData("KAFKA_SSL_KEYSTORE_KEY", @"BEGIN\nQUJD\nEND", "BEGIN\nQUJD\nEND")]
+    [InlineData("KAFKA_SSL_KEY_PASSWORD", @"a\\b", @"a\b")]
+    public void Escapes_in_a_variable_are_read_as_in_Apaches_image(string variable, string text, string value) =>
+        Assert.Equal(value, Read($"{variable}={text}")[ContainerEnvironment.KeyOf(variable)]);
+
+    [Theory]
+    [InlineData("KAFKA_SSL_PRINCIPAL_MAPPING_RULES", @"RULE:^CN=(\w+)\\,\/$/$1/")]
+    [InlineData("KAFKA_SSL_PRINCIPAL_MAPPING_RULES", @"RULE:^CN=(.*)\.shop$/$1/")]
+    [InlineData("KAFKA_SASL_JAAS_CONFIG", @"M required password=""a\\b"";")]
+    [InlineData("KAFKA_SASL_JAAS_CONFIG", "M required\n  password=\"a\";")]
+    [InlineData("KAFKA_SSL_KEY_PASSWORD", @"pa\ss")]
+    [InlineData("KAFKA_SSL_KEY_PASSWORD", @"a\under")]
+    [InlineData("KAFKA_SSL_KEY_PASSWORD", @"pass\")]
+    [InlineData("KAFKA_SSL_KEYSTORE_LOCATION", @"C:\tmp\node.jks")]
+    public void Value_that_Apaches_image_would_damage_stays_as_it_was_typed(string variable, string text) =>
+        Assert.Equal(text, Read($"{variable}={text}")[ContainerEnvironment.KeyOf(variable)]);
+
+    [Fact]
+    public void Existing_directory_and_the_text_of_a_secret_file_keep_their_backslashes()
+    {
+        string data = Directory.CreateDirectory($@"{_root}/my\ data").FullName;
+
+        var properties = Read($"KAFKA_LOG_DIRS={data}", $"KAFKA_CFG_SSL_KEY_PASSWORD_FILE={Mount("/run/secret", @"a\\b")}");
+
+        Assert.Equal((data, @"a\\b"), (properties["log.dirs"], properties["ssl.key.password"]));
+    }
 
     [Fact]
     public void Variables_of_Kubernetes_and_of_other_images_are_no_misspellings() => Assert.Empty(BrokerConfiguration.Parse(Read(

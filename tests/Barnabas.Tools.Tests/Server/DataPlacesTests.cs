@@ -121,19 +121,17 @@ public sealed class DataPlacesTests : IDisposable
     public void Effective_settings_have_no_secrets_and_never_replace_a_mounted_file()
     {
         string path = $"{_root.Path}/server.properties";
-        Dictionary<string, string> settings = new()
-        {
-            ["node.id"] = "7",
-            ["ssl.key.password"] = "hunter2",
-            ["listener.name.a.plain.sasl.jaas.config"] = "hunter2",
-            ["rsm.config.storage.aws.secret.access.key"] = "hunter2",
-        };
-        Assert.Null(EffectiveSettings.Write(path, settings, new DataPlaces(isContainer: true, _root.Path)));
-        Assert.Equal(["node.id=7"], File.ReadAllLines(path)[1..]);
+        string[] secrets = ["ssl.key.password", "listener.name.a.plain.sasl.jaas.config", "rsm.config.storage.aws.secret.access.key"];
+        Assert.Null(Settings(["node.id=7", .. secrets.Select(static key => $"{key}=hunter2")]).Write(path));
+        Assert.Contains("node.id=7", File.ReadAllLines(path));
+        Assert.DoesNotContain("hunter2", File.ReadAllText(path));
+        Assert.True(EffectiveSettings.HasWritten(path));
 
         Mount(_root.Path, "/home/me/config");
-        Assert.EndsWith("is mounted", EffectiveSettings.Write(path, [], new DataPlaces(isContainer: true, _root.Path)));
-        Assert.Equal(["node.id=7"], File.ReadAllLines(path)[1..]);
+        Assert.EndsWith("is mounted", Settings(["node.id=8"]).Write(path));
+        Assert.Contains("node.id=7", File.ReadAllLines(path));
+
+        EffectiveSettings Settings(string[] overrides) => new(file: null, overrides, new Dictionary<string, string>(), _root.Path);
     }
 
     private static string FirstSentence(string text) => text.Split(". ")[0];

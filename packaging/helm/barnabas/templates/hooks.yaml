@@ -1,5 +1,9 @@
 {{- /* The ConfigMap changes only after "prepare", which therefore gets the next release as an argument. */ -}}
-{{- $next := omit (include "barnabas.release" . | fromYaml) "teams" "topics" "acls" "quotas" "topicRules" | toJson }}
+{{- $next := omit (include "barnabas.release" . | fromYaml) "teams" "topics" "acls" "quotas" "topicRules" }}
+{{- /* The hook runs the checks of a start, except for those that could need the nodes' own variables and files. */}}
+{{- if or .Values.env .Values.envFrom .Values.extraVolumeMounts .Values.initContainers }}
+{{- $_ := set $next "hasExtras" true }}
+{{- end }}
 {{- /* A pod with a wrong image is never replaced, so an installation tries it first. A parent chart may yet have to create the pull Secret. */}}
 {{- $before := print "pre-upgrade,pre-rollback" (contains "/charts/" .Template.BasePath | ternary "" ",pre-install") }}
 {{- $labels := merge (include "barnabas.labels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) }}
@@ -10,7 +14,7 @@
 {{- $_ := set $annotations $key $value }}
 {{- end }}
 {{- end }}
-{{- $hooks := dict $before (list "prepare" "--next" $next) "post-install,post-upgrade,post-rollback" (list "finish") }}
+{{- $hooks := dict $before (list "prepare" "--next" (toJson $next)) "post-install,post-upgrade,post-rollback" (list "finish") }}
 {{- range $events, $arguments := $hooks }}
 ---
 apiVersion: batch/v1

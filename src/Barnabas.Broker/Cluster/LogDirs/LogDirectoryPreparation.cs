@@ -33,6 +33,34 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
 
     private string? GivenClusterId => options.ClusterId ?? options.DefaultClusterId;
 
+    /// <summary>Whether the directories are only read, as by <see cref="Check"/>.</summary>
+    private bool IsTrial { get; init; }
+
+    /// <summary>Decides as a start does, and changes nothing. A name that does not resolve yet is a warning, because a start waits for it.</summary>
+    /// <exception cref="BrokerStartException">The node must not start with these directories.</exception>
+    public static void Check(BrokerOptions options, ILogger logger)
+    {
+        var random = new Random(options.Seed);
+        var storage = new StorageContext(options.Time, random) { Disk = options.Disk };
+        var trial = new LogDirectoryPreparation(options, storage, random, logger) { IsTrial = true };
+        try
+        {
+            StartFacts facts = trial.ReadFacts();
+            StartDecision decision = StartRules.Decide(facts);
+            if (decision is StartDecision.Wait wait)
+            {
+                trial.LogWaiting(wait.Reason);
+                return;
+            }
+
+            trial.Warn(facts, trial.Accept(decision, facts));
+        }
+        catch (Exception failure) when (IsOfDisk(failure))
+        {
+            throw Unusable(failure);
+        }
+    }
+
     /// <exception cref="BrokerStartException">The node must not start with these directories.</exception>
     public async Task<PreparedNode> PrepareAsync(CancellationToken cancellation)
     {
@@ -61,13 +89,21 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
                 await options.Threads.Delay(LookupBackoff, options.Time, cancellation).ConfigureAwait(false);
             }
         }
-        catch (Exception failure) when (failure is IOException or InvalidDataException or RaftStorageException or UnauthorizedAccessException)
+        catch (Exception failure) when (IsOfDisk(failure))
         {
-            string remedy = failure is UnauthorizedAccessException or { InnerException: UnauthorizedAccessException }
-                ? " Change its permissions, or choose a directory that this user may write in log.dirs."
-                : "";
-            throw new BrokerStartException($"The log directories cannot be used: {failure.Message}{remedy}", failure);
+            throw Unusable(failure);
         }
+    }
+
+    private static bool IsOfDisk(Exception failure) =>
+        failure is IOException or InvalidDataException or RaftStorageException or UnauthorizedAccessException;
+
+    private static BrokerStartException Unusable(Exception failure)
+    {
+        string remedy = failure is UnauthorizedAccessException or { InnerException: UnauthorizedAccessException }
+            ? " Change its permissions, or choose a directory that this user may write in log.dirs."
+            : "";
+        return new BrokerStartException($"The log directories cannot be used: {failure.Message}{remedy}", failure);
     }
 
     private StartFacts ReadFacts()
@@ -76,7 +112,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         List<DirectoryContents> directories = [DirectoryContents.Read(storage.Disk, _metadataDirectory, own?.ClusterId)];
         foreach (string path in _configuration.LogDirs.Select(LogDirectory.FullPath).Except([_metadataDirectory]))
         {
-            if (!IsReadable(storage.Disk, path, logger))
+            if (!IsReadable(storage.Disk, path, logger, IsTrial))
             {
                 directories.Add(new DirectoryContents(path) { IsUnreadable = true });
                 continue;
@@ -86,7 +122,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
             var contents = DirectoryContents.Read(storage.Disk, path, meta?.ClusterId);
 
             // A symbolic link may lead to the metadata directory.
-            directories.Add(meta is not null && meta.DirectoryId == own?.DirectoryId ? contents with { HasMetadataLog = false } : contents);
+            directories.Add(meta?.DirectoryId is { } same && same == own?.DirectoryId ? contents with { HasMetadataLog = false } : contents);
         }
 
         QuorumDirectory? log = QuorumDirectory.Read(storage.Disk, _metadataDirectory);
@@ -102,7 +138,8 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         };
     }
 
-    private PreparedNode CarryOut(StartDecision decision, StartFacts facts)
+    /// <summary>Returns the voters of a node that may start.</summary>
+    private IReadOnlyList<int> Accept(StartDecision decision, StartFacts facts)
     {
         IReadOnlyList<int> voters = decision switch
         {
@@ -112,6 +149,12 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
             _ => throw new BrokerStartException(((StartDecision.Refuse)decision).Reason),
         };
         RequireOneCluster(facts);
+        return voters;
+    }
+
+    private PreparedNode CarryOut(StartDecision decision, StartFacts facts)
+    {
+        IReadOnlyList<int> voters = Accept(decision, facts);
 
         // Recorded first: a formatted directory without the mark would look as if it was meant to join.
         if (decision is StartDecision.Create && facts.Log is null or { IsBlank: true })
@@ -237,9 +280,14 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
         }
     }
 
-    /// <summary>A failed disk takes its log directory offline, but not the broker.</summary>
-    public static bool IsReadable(IDisk disk, string directory, ILogger logger)
+    /// <summary>A failed disk takes its log directory offline, but not the broker. A missing directory is created, except in a trial.</summary>
+    public static bool IsReadable(IDisk disk, string directory, ILogger logger, bool isTrial)
     {
+        if (isTrial && !disk.DirectoryExists(directory))
+        {
+            return true;
+        }
+
         try
         {
             disk.EnsureDirectory(directory);
@@ -273,7 +321,7 @@ internal sealed partial class LogDirectoryPreparation(BrokerOptions options, Sto
                 $"{directory} belongs to a cluster on ZooKeeper. Set zookeeper.connect and remove process.roles, or migrate as docs/operate/zookeeper.md says and set process.roles=broker.");
         }
 
-        if (meta.DirectoryId is null)
+        if (meta.DirectoryId is null && !IsTrial)
         {
             // The directory was formatted before directories had ids. From metadata version 3.7 on, a broker cannot register without them.
             meta = meta with { DirectoryId = KafkaUuid.Create(random) };

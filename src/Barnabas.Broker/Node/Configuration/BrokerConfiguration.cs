@@ -50,6 +50,12 @@ public sealed class BrokerConfiguration
     /// <remarks>Do not log them: the lines of a private key become such keys if their backslashes are missing.</remarks>
     public IReadOnlyList<string> UnknownKeys => [.. Unknown.All.Order(StringComparer.Ordinal)];
 
+    /// <summary>The messages about misspelt keys whose right spelling would change nothing.</summary>
+    internal IReadOnlyList<string> HarmlessMisspellings { get; private set; } = [];
+
+    /// <summary>The values of the file, with their references resolved.</summary>
+    internal IReadOnlyDictionary<string, string> File => _layers.File;
+
     internal UndeclaredKeys Unknown => new(_layers.File);
 
     internal string? ErrorOfStoredValues() => ProtectiveSettings.ErrorOfStored(this, _layers);
@@ -305,7 +311,12 @@ public sealed class BrokerConfiguration
     }
 
     /// <exception cref="ConfigurationException">The configuration is invalid; the message lists every error.</exception>
-    public static BrokerConfiguration Parse(IReadOnlyDictionary<string, string> properties)
+    public static BrokerConfiguration Parse(IReadOnlyDictionary<string, string> properties) =>
+        Parse(properties, static misspelling => misspelling.Error);
+
+    /// <param name="properties">The node's settings.</param>
+    /// <param name="describe">Words a misspelling in the terms of the place where the user has typed it.</param>
+    internal static BrokerConfiguration Parse(IReadOnlyDictionary<string, string> properties, Func<Misspelling, string> describe)
     {
         BrokerConfiguration configuration = Unchecked(properties, out var unresolved);
         if (SafeDefaults.For(configuration, DefaultDirectories.OfThisUser) is { Count: > 0 } added)
@@ -313,9 +324,11 @@ public sealed class BrokerConfiguration
             configuration = Unchecked(added.UnionBy(properties, static pair => pair.Key).ToDictionary());
         }
 
+        var byEffect = MisspeltKeys.Find(configuration).ToLookup(static misspelling => misspelling.Matters, describe);
+        configuration.HarmlessMisspellings = [.. byEffect[false]];
         string[] errors =
         [
-            .. MisspeltKeys.Errors(configuration, properties),
+            .. byEffect[true],
             .. unresolved.Where(error => ProvidedValues.IsNeeded(error.Key, configuration)).Select(static error => error.Value),
             .. configuration.Errors,
         ];
@@ -383,6 +396,10 @@ public sealed class BrokerConfiguration
 
     /// <summary>Returns the file's configuration, without any dynamic value.</summary>
     internal BrokerConfiguration WithoutDynamic() => WithDynamic(Nothing, Nothing);
+
+    /// <summary>Returns the file's configuration with one more line.</summary>
+    internal BrokerConfiguration With(string key, string value) =>
+        new(new ConfigLayers(new Dictionary<string, string>(File) { [key] = value }, Nothing, Nothing));
 
     /// <summary>Returns the configuration of a broker in ZooKeeper mode whose id was generated.</summary>
     internal BrokerConfiguration WithNodeId(int id)

@@ -13,6 +13,11 @@ internal static partial class ConfigurationLog
             UnknownKeys(logger, configuration.Unknown.ForLog());
         }
 
+        foreach (string error in configuration.HarmlessMisspellings)
+        {
+            HarmlessMisspelling(logger, error);
+        }
+
         if (RemoteStoreSettings.Read(configuration).UnusedKeys is { Length: > 0 } unused)
         {
             UnusedStoreKeys(logger, unused);
@@ -70,6 +75,9 @@ internal static partial class ConfigurationLog
         Message = "Retention and compaction are paused, as after a recovery of the quorum, so the disks fill. Check the retention and "
             + "the cleanup policy of the topics, and then delete the setting {Key}")]
     private static partial void CleanupPaused(ILogger logger, string key);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Error} This does not stop the node, because the correction would change nothing")]
+    private static partial void HarmlessMisspelling(ILogger logger, string error);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "A dynamic value cannot be used on this node: {Error}")]
     private static partial void DynamicValueInvalid(ILogger logger, string error);

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Globalization;
 using Barnabas.Network.Security;
 
 namespace Barnabas.Broker.Configuration;
@@ -27,6 +28,36 @@ internal static class DurationKeys
         string unit = UnitOf(key);
         return Units.Contains(unit) || Array.Exists(names, name => Typos.AreWithin(unit, UnitOf(name), typos: 2)) ? names : [];
     }
+
+    /// <summary>Returns the same duration under the first of these keys whose unit can express it; null if the unit is in doubt.</summary>
+    public static (string Key, string Value)? Convert(string key, string value, string[] names)
+    {
+        if (MillisecondsOf(UnitOf(key)) is not { } given || !int.TryParse(value, CultureInfo.InvariantCulture, out int count))
+        {
+            return null;
+        }
+
+        foreach (string name in names)
+        {
+            if (MillisecondsOf(UnitOf(name)) is { } unit && count * given % unit == 0)
+            {
+                return (name, (count * given / unit).ToString(CultureInfo.InvariantCulture));
+            }
+        }
+
+        return null;
+    }
+
+    private static long? MillisecondsOf(string unit) => unit.TrimEnd('s') switch
+    {
+        _ when unit is "ms" or "millis" or "milliseconds" => 1,
+        "sec" or "second" => TimeSpan.MillisecondsPerSecond,
+        "min" or "minute" => TimeSpan.MillisecondsPerMinute,
+        "hr" or "hour" => TimeSpan.MillisecondsPerHour,
+        "day" => TimeSpan.MillisecondsPerDay,
+        "week" => 7 * TimeSpan.MillisecondsPerDay,
+        _ => null,
+    };
 
     private static string StemOf(string key) => key[..Math.Max(key.LastIndexOf('.'), 0)];
 

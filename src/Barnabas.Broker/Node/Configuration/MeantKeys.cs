@@ -45,9 +45,9 @@ internal static class MeantKeys
             return null;
         }
 
-        return OfOtherResource(key)
+        return OfOtherResource(key, value)
             ?? WithOtherWords(key, prefixes)
-            ?? InOtherUnit(key)
+            ?? InOtherUnit(key, value)
             ?? WithTypos(key, value, prefixes, typos: 1)
             ?? WithTypos(key, value, prefixes, typos: 2);
     }
@@ -74,18 +74,18 @@ internal static class MeantKeys
             && !prefixes.Skip(1).Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)));
 
     /// <summary>Most of a node's defaults for topics begin with <c>log.</c>, so people add that prefix and leave it out.</summary>
-    private static Meaning? OfOtherResource(string key)
+    private static Meaning? OfOtherResource(string key, string value)
     {
         string dotted = Dotted(key);
         string bare = dotted.StartsWith(LogPrefix, StringComparison.Ordinal) ? dotted[LogPrefix.Length..] : dotted;
         if (ConfigTable.Topic.TryFind(bare, out ConfigDefinition? definition))
         {
-            return Misplaced(key, definition, "topic");
+            return Misplaced(key, value, definition, "topic");
         }
 
         if (ConfigTable.Group.TryFind(dotted, out definition))
         {
-            return Misplaced(key, definition, "group");
+            return Misplaced(key, value, definition, "group");
         }
 
         return dotted.Contains('.') && ConfigTable.Broker.TryFind(LogPrefix + dotted, out definition)
@@ -113,7 +113,7 @@ internal static class MeantKeys
     /// Names the keys of all units, because the same number under the nearest key could delete records. For that reason, an equal
     /// value of one of those keys is no excuse either.
     /// </summary>
-    private static Meaning? InOtherUnit(string key)
+    private static Meaning? InOtherUnit(string key, string value)
     {
         string[] names = DurationKeys.Like(Dotted(key));
         if (names.Length == 0)
@@ -123,7 +123,7 @@ internal static class MeantKeys
 
         string error = $"The key {TypedSettings.Visible(key)} is unknown, and has no effect. Write {string.Join(" or ", names)} "
             + "and convert the value to that key's unit, or remove the line.";
-        return new Meaning([], error);
+        return new Meaning([], error) { Converted = DurationKeys.Convert(Dotted(key), value, names) };
     }
 
     private static Meaning? WithTypos(string key, string value, string[] prefixes, int typos)
@@ -145,7 +145,7 @@ internal static class MeantKeys
         }
 
         return ConfigTable.Topic.Definitions.FirstOrDefault(definition => Typos.AreWithin(dotted, definition.Name, typos)) is { } ofTopic
-            ? Misplaced(key, ofTopic, "topic")
+            ? Misplaced(key, value, ofTopic, "topic")
             : null;
     }
 
@@ -154,12 +154,12 @@ internal static class MeantKeys
         (definition.Name != ServerConfigs.NodeId.Name && definition.Name != ServerConfigs.BrokerId.Name)
         || ConfigValue.TryParse(definition, value, out _, out _);
 
-    private static Meaning Misplaced(string key, ConfigDefinition definition, string resource)
+    private static Meaning Misplaced(string key, string value, ConfigDefinition definition, string resource)
     {
         string fact = $"The key {TypedSettings.Visible(key)} has no effect on a node, because {definition.Name} is a setting of a {resource}";
         return definition.BrokerKey is { } name
             ? new Meaning([name], $"{fact}: write {name}, or remove the line.")
-            : new Meaning([], $"{fact}: set it on each {resource}, and remove the line.");
+            : new Meaning([], $"{fact}: set it on each {resource}, and remove the line.") { IsDefault = value.Trim() == definition.DefaultText };
     }
 
     /// <summary>Another case or separator does not count as a typo.</summary>
@@ -169,6 +169,28 @@ internal static class MeantKeys
     /// <param name="Error">What to tell the user.</param>
     public sealed record Meaning(string[] Names, string Error)
     {
+        /// <summary>The line in the unit of a declared key, if its own unit is certain.</summary>
+        public (string Key, string Value)? Converted { get; init; }
+
+        /// <summary>Whether the line gives a topic's or a group's key the value that it has anyway.</summary>
+        public bool IsDefault { get; init; }
+
+        /// <summary>Whether the node would have other settings if the line were spelt as it was meant.</summary>
+        public bool WouldChange(BrokerConfiguration node, string value)
+        {
+            if (Converted is { } line)
+            {
+                return SettingEffect.WouldChange(node, line.Key, line.Value);
+            }
+
+            if (Names.Length == 0)
+            {
+                return !IsDefault;
+            }
+
+            return !AppliesIn(node.File, value) && Names.Any(name => SettingEffect.WouldChange(node, name, value));
+        }
+
         /// <summary>Whether the value takes effect all the same, because the right key has it too.</summary>
         public bool AppliesIn(IReadOnlyDictionary<string, string> settings, string value) =>
             Names.Any(name => settings.GetValueOrDefault(name)?.Trim() == value.Trim());

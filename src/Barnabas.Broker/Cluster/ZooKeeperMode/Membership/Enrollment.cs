@@ -25,7 +25,7 @@ internal sealed class Enrollment(BrokerOptions options)
     {
         try
         {
-            var directories = new ZooKeeperDirectories(_configuration, options.Disk, options.Logging.CreateLogger<Enrollment>());
+            ZooKeeperDirectories directories = ReadDirectories(isTrial: false);
             ConnectString address = ZooKeeperSession.AddressOf(_configuration);
             if (address.Chroot.Length > 0 && directories.ClusterId is null)
             {
@@ -35,10 +35,37 @@ internal sealed class Enrollment(BrokerOptions options)
             BrokerIdentity identity = await InSessionAsync(address, session => IdentifyAsync(session, directories), cancellation).ConfigureAwait(false);
             return new(identity, directories.Mark(identity, _random), [], [.. _configuration.QuorumVoters.Select(static voter => voter.Id)]);
         }
-        catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException)
+        catch (Exception failure) when (IsOfDisk(failure))
         {
             throw new BrokerStartException(failure.Message, failure);
         }
+    }
+
+    /// <summary>Judges the log directories as a start does, without asking ZooKeeper or changing them.</summary>
+    /// <exception cref="BrokerStartException">The broker must not start with these directories.</exception>
+    public void Check()
+    {
+        try
+        {
+            ReadDirectories(isTrial: true);
+        }
+        catch (Exception failure) when (IsOfDisk(failure))
+        {
+            throw new BrokerStartException(failure.Message, failure);
+        }
+    }
+
+    private static bool IsOfDisk(Exception failure) => failure is IOException or InvalidDataException or UnauthorizedAccessException;
+
+    private ZooKeeperDirectories ReadDirectories(bool isTrial)
+    {
+        var directories = new ZooKeeperDirectories(_configuration, options.Disk, options.Logging.CreateLogger<Enrollment>(), isTrial);
+        if (directories.BrokerId is null && _configuration.ZooKeeper.HighestReservedId is null)
+        {
+            throw new BrokerStartException("Set broker.id, or set broker.id.generation.enable to true.");
+        }
+
+        return directories;
     }
 
     /// <summary>Checks first, because creating a znode needs permission on its parent even if the znode already exists.</summary>
@@ -113,7 +140,9 @@ internal sealed class Enrollment(BrokerOptions options)
         return new(directories.BrokerId ?? await GenerateIdAsync(session).ConfigureAwait(false), clusterId);
     }
 
-    private async Task<int> GenerateIdAsync(ZooKeeperSession session) => _configuration.ZooKeeper.HighestReservedId is { } reserved
-        ? reserved + (await session.RequireAsync(Operation.SetData(KafkaPaths.BrokerSequence, [])).ConfigureAwait(false)).Stat.Version
-        : throw new BrokerStartException("Set broker.id, or set broker.id.generation.enable to true.");
+    private async Task<int> GenerateIdAsync(ZooKeeperSession session)
+    {
+        Reply counted = await session.RequireAsync(Operation.SetData(KafkaPaths.BrokerSequence, [])).ConfigureAwait(false);
+        return _configuration.ZooKeeper.HighestReservedId!.Value + counted.Stat.Version;
+    }
 }

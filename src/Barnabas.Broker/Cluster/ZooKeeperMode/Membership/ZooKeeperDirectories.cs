@@ -17,11 +17,11 @@ internal sealed class ZooKeeperDirectories
     private readonly Dictionary<string, MetaProperties?> _metas;
 
     /// <exception cref="BrokerStartException">The directories do not all belong to this broker and to one cluster on ZooKeeper.</exception>
-    public ZooKeeperDirectories(BrokerConfiguration configuration, IDisk disk, ILogger logger)
+    public ZooKeeperDirectories(BrokerConfiguration configuration, IDisk disk, ILogger logger, bool isTrial)
     {
         (_configuration, _disk) = (configuration, disk);
         _metas = configuration.LogDirs.Select(LogDirectory.FullPath).Union(configuration.ZooKeeper.IsMigrating ? [MetadataDirectory] : [])
-            .Where(directory => LogDirectoryPreparation.IsReadable(disk, directory, logger))
+            .Where(directory => LogDirectoryPreparation.IsReadable(disk, directory, logger, isTrial))
             .ToDictionary(static directory => directory, directory => MetaProperties.Read(disk, directory));
         BrokerId = configuration.NodeId >= 0 ? configuration.NodeId : null;
         foreach (var (directory, meta) in _metas.Where(static entry => entry.Value is not null))

@@ -75,7 +75,9 @@ internal sealed class SigningKeys
         }
     }
 
-    private Task StartFetch() => _tasks.RunAsync("fetching the keys of the identity provider", () => _tasks.Threads.Run(FetchAsync));
+    private Task StartFetch() => _tasks.IsStopping
+        ? Task.CompletedTask
+        : _tasks.RunAsync("fetching the keys of the identity provider", () => _tasks.Threads.Run(FetchAsync));
 
     private async Task FetchAsync()
     {
