@@ -104,7 +104,7 @@ internal sealed class BrokerParts
             parts.Add(new RepairSourcesPart(node, metadata, replication.Unhealthy, cluster.Peers));
         }
 
-        var users = new UserTraffic(node.Instruments, node.Configuration.Monitoring.MaxSeries);
+        var users = new UserTraffic(node.Instruments, node.Configuration.Monitoring.MaxSeries, node.Time);
         var requests = new RequestMetrics(node.Instruments, replication.Traffic, users, node.Time);
         _controllers = parts.Add(new ListenersPart(node, isOfController: true, tls, authentication.Sasl, () => Dispatcher(Handlers!.Controller, null)));
         var following = parts.Add(new FollowingPart(node, metadata));

@@ -78,6 +78,17 @@ internal static class AccessApi
         }
     }
 
+    /// <summary>Which changes of the cluster the pages may offer. Brokers report no rights to a user who may not describe the cluster.</summary>
+    public static async Task<object> DescribeRightsAsync(ApiCall call)
+    {
+        var rights = await call.Session.Brokers.Rights.OnClusterAsync();
+        return new Fields
+        {
+            ["mayAlter"] = rights.Allow(AclOperation.Alter),
+            ["mayAlterConfigs"] = rights.Allow(AclOperation.AlterConfigs) || !rights.Allow(AclOperation.Describe),
+        };
+    }
+
     public static async Task<object> ListUsersAsync(ApiCall call) => (await call.Admin.DescribeUserScramCredentialsAsync(null, null, call.Aborted)).EnsureSuccess()
         .SelectMany(static user => user.Value, static (user, credential) => new Fields
         {

@@ -3,7 +3,6 @@ using System.Net;
 using Barnabas.Client;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Images;
-using Barnabas.Operations;
 using Barnabas.Operations.Balancing;
 using Barnabas.Operations.Plans;
 using Barnabas.Protocol.Diagnostics;
@@ -63,6 +62,21 @@ internal sealed class BalanceApi
         await new ManualMoves(work).RevertAllAsync();
     }
 
+    /// <summary>Takes over an interrupted drain or balance: waits for its moves, starts no others, and lifts its throttles.</summary>
+    public async Task FinishAsync(ApiCall call)
+    {
+        await using var work = call.Session.OpenBalancer(call.Aborted);
+        ClusterSnapshot cluster = await work.ReadAsync();
+        if (cluster.IsBalancerIdle)
+        {
+            throw new Refusal("No drain or balance is unfinished.", HttpStatusCode.Conflict);
+        }
+
+        await work.RequireRightsAsync(new BalancePlan([], []));
+        var goals = Goals.Of(cluster) with { UpTo = Goal.Factor };
+        await Jobs.StartAsync(call.Session, "Finishing the interrupted work", goals, [], success: "The throttles are lifted.");
+    }
+
     public static async Task<object> ListDrainAsync(ApiCall call)
     {
         var drain = new Drain(await BrokerToDrainAsync(call));
@@ -92,7 +106,7 @@ internal sealed class BalanceApi
         return new Plan(summary, new Stakes { ["left"] = plan.Refusals.Count })
         {
             Warnings = warnings,
-            Refusal = plan.Moves.Count == 0 ? "There is nothing to move." : null,
+            Refusal = plan.Moves.Count == 0 && cluster.IsBalancerIdle ? "There is nothing to move." : null,
             Word = cordons && plan.Refusals.Count > 0 ? "drain" : null,
             Details = MovesOf(plan),
         };
@@ -105,7 +119,12 @@ internal sealed class BalanceApi
         var (cluster, drain, plan) = await PrepareDrainAsync(work, broker);
         var (warning, _) = await drain.PrepareAsync(work, cluster, plan);
         string[] warnings = [.. BalanceText.Few(plan.Notes)];
-        await Jobs.StartAsync(call.Session, $"Draining broker {broker}", drain.GoalsIn(cluster), warning is null ? warnings : [warning, .. warnings]);
+        await Jobs.StartAsync(
+            call.Session,
+            $"Draining broker {broker}",
+            drain.GoalsIn(cluster),
+            warning is null ? warnings : [warning, .. warnings],
+            success: $"Broker {broker} has no replicas left.");
     }
 
     public Task DismissAsync(ApiCall call)
@@ -127,19 +146,11 @@ internal sealed class BalanceApi
 
     private static async Task<(ClusterSnapshot Cluster, Drain Drain, BalancePlan Plan)> PrepareDrainAsync(BalanceWork work, int broker)
     {
-        try
-        {
-            ClusterSnapshot cluster = await work.ReadAsync();
-            var drain = Drain.Find(cluster, broker);
-            BalancePlan plan = drain.Plan(cluster);
-            await work.RequireRightsAsync(plan);
-            return (cluster, drain, plan);
-        }
-        catch (OperationException refused) when (refused.Message.Contains("AUTHORIZATION_FAILED", StringComparison.Ordinal))
-        {
-            throw new Refusal(
-                $"{refused.Message} A drain needs Alter and AlterConfigs on the cluster, and Describe and AlterConfigs on the topics.");
-        }
+        ClusterSnapshot cluster = await work.ReadAsync();
+        var drain = Drain.Find(cluster, broker);
+        BalancePlan plan = drain.Plan(cluster);
+        await work.RequireRightsAsync(plan);
+        return (cluster, drain, plan);
     }
 
     /// <summary>The plan leaves out partitions that are moving, so it would show less than the drain does.</summary>
@@ -163,7 +174,7 @@ internal sealed class BalanceApi
         string? error = BalanceText.Few(plan.Refusals).FirstOrDefault();
         if (cluster.Journal.Any(static entry => entry is CommandEntry or RequestEntry))
         {
-            error = "The balancer is already at work. barnabas balance --cancel stops it.";
+            error = "The balancer is already at work. Wait for it, or choose Revert all. If it was interrupted, this page offers Finish.";
         }
         else if (await call.Session.Brokers.HistoryAsync(new HistoryQuery(HistoryKind.Balancer, "status")) is not { Error: ErrorCode.None })
         {

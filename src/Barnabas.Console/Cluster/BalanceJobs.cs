@@ -11,7 +11,7 @@ namespace Barnabas.WebConsole.Cluster;
 internal sealed class BalanceJobs : IAsyncDisposable
 {
     private const string SessionEnded =
-        "Stopped, because your session ended. Only the moves in progress go on, and their throttle stays. Start again when they have ended, or revert them.";
+        "Stopped, because your session ended. Only the moves in progress go on, and their throttle stays. When they have ended, start again or choose Finish.";
 
     private readonly CancellationTokenSource _closing = new();
     private readonly Lock _gate = new();
@@ -27,7 +27,12 @@ internal sealed class BalanceJobs : IAsyncDisposable
     };
 
     /// <summary>Returns when the job is in the journal, which stops any earlier one. A job with a token ends with its session.</summary>
-    public async Task StartAsync(Session session, string title, Goals goals, string[] warnings)
+    /// <param name="session">The session of the user who has asked.</param>
+    /// <param name="title">The heading of the job's status.</param>
+    /// <param name="goals">What the job is to achieve.</param>
+    /// <param name="warnings">Shown while the job runs.</param>
+    /// <param name="success">What the page says afterwards; null for nothing.</param>
+    public async Task StartAsync(Session session, string title, Goals goals, string[] warnings, string? success = null)
     {
         var stopping = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, session.Grant?.Closed ?? default);
         BalanceWork work = session.OpenBalancer(stopping.Token);
@@ -62,7 +67,7 @@ internal sealed class BalanceJobs : IAsyncDisposable
                 try
                 {
                     await work.FinishAsync(command, goals, Show);
-                    job.Status = null;
+                    job.Status = success is null ? null : started with { IsRunning = false, IsDone = true, Notes = [success] };
                 }
                 catch (Exception failure)
                 {
@@ -79,7 +84,7 @@ internal sealed class BalanceJobs : IAsyncDisposable
         };
     }
 
-    /// <summary>Forgets a job that has failed, once its user has read why.</summary>
+    /// <summary>Forgets a job that has ended, once its user has read the outcome.</summary>
     public void Dismiss(Session session)
     {
         if (_last is { Status.IsRunning: false } job && job.User == session.User)
@@ -94,8 +99,8 @@ internal sealed class BalanceJobs : IAsyncDisposable
         await Volatile.Read(ref _running);
     }
 
-    /// <summary>A job that runs or has failed. One that has succeeded has no status.</summary>
-    internal sealed record Status(string Title, bool IsRunning, int? PartitionsLeft, string[] Notes);
+    /// <summary>A job that runs, has failed, or is done.</summary>
+    internal sealed record Status(string Title, bool IsRunning, int? PartitionsLeft, string[] Notes, bool IsDone = false);
 
     private sealed record Job(string? User)
     {

@@ -49,6 +49,7 @@ internal static class ClusterApi
             ["offline"] = status.Partitions.CountOf(PartitionState.Offline),
             ["unreachable"] = status.Partitions.CountOf(PartitionState.Unreachable),
             ["underReplicated"] = status.Partitions.CountOf(PartitionState.UnderReplicated),
+            ["isUnfinished"] = status.Problems.Any(static problem => problem.Code == ProblemKind.BalancingUnfinished.Code),
             ["job"] = jobs.StatusFor(call.Session),
             ["moves"] = status.Controller.Moves.Select(pair => Progress(pair.Key, pair.Value, survey.Find(pair.Key.Topic, pair.Key.Index))),
             ["traffic"] = !status.HasAllReports ? null : status.Reports.Select(

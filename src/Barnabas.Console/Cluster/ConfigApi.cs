@@ -1,9 +1,12 @@
+using System.Net;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Errors;
 using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Plans;
 using Barnabas.Operations.Settings;
+using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
 using ConfigTable = Barnabas.Broker.Configuration.ConfigTable;
@@ -18,7 +21,25 @@ internal static class ConfigApi
 
     public static Task AlterTopicAsync(ApiCall call) => AlterAsync(call, ConfigResource.Topic(call["topic"]));
 
-    public static Task<object> DescribeBrokerAsync(ApiCall call) => DescribeAsync(call, BrokerOf(call));
+    public static async Task<object> DescribeBrokerAsync(ApiCall call)
+    {
+        ConfigResource broker = BrokerOf(call);
+        string advice = "Only a running broker shows its settings. Start it, or choose another on the Cluster page.";
+        var running = (await call.Admin.DescribeClusterAsync(null, call.Aborted)).Nodes;
+        if (!running.Any(node => ConfigResource.Broker(node.Id) == broker))
+        {
+            throw new Refusal($"Broker {broker.Name} is not running. {advice}", HttpStatusCode.ServiceUnavailable);
+        }
+
+        try
+        {
+            return await DescribeAsync(call, broker);
+        }
+        catch (KafkaException failure) when (failure.Code is ErrorCode.RequestTimedOut or ErrorCode.NetworkException)
+        {
+            throw new Refusal($"Broker {broker.Name} does not respond. {advice}", HttpStatusCode.ServiceUnavailable);
+        }
+    }
 
     public static Task AlterBrokerAsync(ApiCall call) => AlterAsync(call, ScopeOf(call));
 

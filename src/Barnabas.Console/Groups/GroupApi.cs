@@ -1,5 +1,6 @@
 using System.Net;
 using Barnabas.Client;
+using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Errors;
@@ -9,6 +10,7 @@ using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
+using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Groups;
@@ -66,6 +68,7 @@ internal static class GroupApi
             ["type"] = group.Type,
             ["assignor"] = group.Assignor,
             ["coordinator"] = group.Coordinator.Id,
+            ["may"] = ActionsOn(group),
             ["members"] = MembersOf(group),
             ["offsets"] =
                 from partition in partitions
@@ -116,6 +119,13 @@ internal static class GroupApi
     public static async Task<Dictionary<TopicPartition, long?>> CommittedAsync(ApiCall call) =>
         (await call.Admin.ListConsumerGroupOffsetsAsync(call["group"], null, null, call.Aborted)).EnsureSuccess().ToDictionary(static pair => pair.Key, static pair => pair.Value?.Offset);
 
+    /// <summary>What the page may offer.</summary>
+    public static Fields ActionsOn(ConsumerGroupDescription group)
+    {
+        var rights = new Rights(group.AuthorizedOperations);
+        return new Fields { ["delete"] = rights.Allow(AclOperation.Delete), ["reset"] = rights.Allow(AclOperation.Read) };
+    }
+
     public static IEnumerable<object> MembersOf(ConsumerGroupDescription group) =>
         group.Members.Select(static member => new Fields
         {
@@ -141,16 +151,17 @@ internal static class GroupApi
     /// <summary>Finds a group of any type, also one whose members are not consumers, such as the workers of Kafka Connect.</summary>
     private static async Task<ConsumerGroupDescription> FindAsync(ApiCall call, string name)
     {
-        var consumers = (await call.Admin.DescribeConsumerGroupsAsync([name], null, call.Aborted))[name];
+        var options = new DescribeGroupsOptions { IncludeAuthorizedOperations = true };
+        var consumers = (await call.Admin.DescribeConsumerGroupsAsync([name], options, call.Aborted))[name];
         if (consumers is { Error.Code: ErrorCode.GroupIdNotFound } or { IsSuccess: true, Value.State: GroupState.Dead })
         {
-            var share = (await call.Admin.DescribeShareGroupsAsync([name], null, call.Aborted))[name];
+            var share = (await call.Admin.DescribeShareGroupsAsync([name], options, call.Aborted))[name];
             if (!IsOfOtherType(share.Error))
             {
                 return share.Value;
             }
 
-            var streams = (await call.Admin.DescribeStreamsGroupsAsync([name], null, call.Aborted))[name];
+            var streams = (await call.Admin.DescribeStreamsGroupsAsync([name], options, call.Aborted))[name];
             return IsOfOtherType(streams.Error) ? consumers.Value : streams.Value.AsConsumers();
         }
 

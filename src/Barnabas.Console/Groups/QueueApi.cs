@@ -65,6 +65,7 @@ internal static class QueueApi
             ["type"] = share.Type,
             ["assignor"] = share.Assignor,
             ["coordinator"] = share.Coordinator.Id,
+            ["may"] = GroupApi.ActionsOn(share),
             ["members"] = GroupApi.MembersOf(share),
             ["deadLetterTopic"] = deadLetters.Topic,
             ["deadLetterRecords"] = letters?.Total(static partition => partition.End - partition.Start),
@@ -78,14 +79,15 @@ internal static class QueueApi
                 let live = statuses[(partition.Topic, partition.Index, partition.Leader)].FirstOrDefault()
                 let isReported = report is not null && partition.Leader >= 0 && !report.UnknownNodes.Contains(partition.Leader)
                 let status = live ?? (isReported ? new QueueStatus(share.GroupId, partition.Topic, partition.Index) : null)
+                let start = live?.StartOffset ?? stored?.StartOffset
+                let deleted = new GroupPosition(partition.Log, start).DeletedUnread
                 select new Fields
                 {
                     ["topic"] = partition.Topic,
                     ["partition"] = partition.Index,
                     ["hasStarted"] = stored is not null || outcome is { IsSuccess: false },
-
-                    // The stored start offset is one write behind the leader's.
-                    ["start"] = live?.StartOffset ?? stored?.StartOffset,
+                    ["start"] = start + deleted,
+                    ["deletedUnread"] = deleted,
                     ["end"] = partition.End,
                     ["lag"] = stored?.Lag,
                     ["inFlight"] = status?.Acquired,

@@ -1,4 +1,6 @@
 using System.Net;
+using Barnabas.Client.Errors;
+using Barnabas.Operations;
 using Barnabas.Operations.Plans;
 using Barnabas.WebConsole.Access;
 using Barnabas.WebConsole.Cluster;
@@ -29,6 +31,25 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
 
     public async Task<object> AnswerAsync(string route, ApiCall call)
     {
+        string? needed = NeededRights.Of(route.EndsWith(PlanSuffix, StringComparison.Ordinal) ? route[..^PlanSuffix.Length] : route);
+        try
+        {
+            return await RunAsync(route, call);
+        }
+        catch (KafkaException denial) when (needed is not null && NeededRights.IsDenial(denial))
+        {
+            throw new Refusal($"{denial.Message.TrimEnd('.')}. This needs {needed}.", HttpStatusCode.Forbidden);
+        }
+        catch (OperationException denial) when (needed is not null && denial.Message.Contains("AUTHORIZATION_FAILED", StringComparison.Ordinal))
+        {
+            throw new Refusal($"{denial.Message} This needs {needed}.");
+        }
+    }
+
+    public ValueTask DisposeAsync() => _balancer.Jobs.DisposeAsync();
+
+    private async Task<object> RunAsync(string route, ApiCall call)
+    {
         if (route.EndsWith(PlanSuffix, StringComparison.Ordinal) && PlannerOf(route[..^PlanSuffix.Length], call) is { } planner)
         {
             return await planner();
@@ -44,8 +65,6 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         bool commitsItself = isRemoval || route is "POST /records" or "POST /redrive";
         return await ActionApi.RunAsync(call, isRemoval ? null : PlannerOf(route, call), commitsItself, () => DispatchAsync(route, call));
     }
-
-    public ValueTask DisposeAsync() => _balancer.Jobs.DisposeAsync();
 
     /// <summary>Null for a change that has no plan.</summary>
     private Func<Task<Plan>>? PlannerOf(string route, ApiCall call) => route switch
@@ -107,6 +126,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "GET /acls" => AccessApi.ListAclsAsync(call),
         "POST /acls" => ChangeAsync(call, AccessApi.AddAclAsync),
         "DELETE /acls" => ChangeAsync(call, AccessApi.RemoveAclAsync),
+        "GET /rights" => AccessApi.DescribeRightsAsync(call),
         "GET /users" => AccessApi.ListUsersAsync(call),
         "PUT /users" => ChangeAsync(call, AccessApi.AlterUserAsync),
         "GET /usage" => UsageApi.ReadAsync(call, time),
@@ -119,6 +139,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "DELETE /cluster/balance" => ChangeAsync(call, _balancer.CancelAsync),
         "GET /cluster/drain" => BalanceApi.ListDrainAsync(call),
         "POST /cluster/drain" => ChangeAsync(call, _balancer.DrainAsync),
+        "POST /cluster/finish" => ChangeAsync(call, _balancer.FinishAsync),
         "DELETE /cluster/job" => ChangeAsync(call, _balancer.DismissAsync),
         "POST /cluster/moves" => ChangeAsync(call, BalanceApi.MoveAsync),
         "GET /broker/config" => ConfigApi.DescribeBrokerAsync(call),

@@ -141,6 +141,7 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         {
             List<(string Topic, long? Lag, LagReasons Reasons)> lags = [];
             long? total = 0;
+            var allReasons = LagReasons.None;
             foreach (var topic in offsets.Topics)
             {
                 // A partition without a start offset has no lag yet.
@@ -148,13 +149,19 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
                 if (started.Count > 0)
                 {
                     long? lag = started.TrueForAll(static one => one is { ErrorCode: ErrorCode.None, Lag: >= 0 }) ? started.Sum(static one => one.Lag) : null;
-                    lags.Add((topic.TopicName, lag, LagReasons.None));
-                    findTopic(topic.TopicName)?.AddGroup(lag);
+                    TopicFacts? facts = findTopic(topic.TopicName);
+                    bool hasLost = started.Exists(one =>
+                        one.StartOffset >= 0 && one.StartOffset < facts?.Partitions.ElementAtOrDefault(one.PartitionIndex)?.Start);
+                    LagReasons reasons = hasLost ? LagReasons.DeletedUnread : LagReasons.None;
+                    lags.Add((topic.TopicName, lag, reasons));
+                    facts?.AddGroup(lag);
+                    allReasons |= reasons;
                     total += lag;
                 }
             }
 
             var group = _groups[offsets.GroupId];
+            group.Reasons = allReasons;
             (group.Lags, group.Lag) = offsets.ErrorCode == ErrorCode.None ? (lags.ToArray(), total) : (null, null);
             _wasRefused |= ErrorTable.Get(offsets.ErrorCode).IsRetriable;
         }

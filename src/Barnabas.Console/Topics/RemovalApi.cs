@@ -1,3 +1,4 @@
+using Barnabas.Broker.Configuration.Definitions;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Plans;
 using Barnabas.Operations.Topics;
@@ -35,6 +36,7 @@ internal static class RemovalApi
         return new(call.Admin, call["topic"], keepsTopic, time, call.Aborted)
         {
             Rules = call.Node is { } node ? TopicRules.Of(node.Image) : null,
+            CreatesTopicsOnDemand = call.Node?.Monitor.Configuration.Get(ServerConfigs.AutoCreateTopicsEnable),
             MayHaveBackup = mayHaveBackup,
             BeforeChange = call.Action.Commit,
         };

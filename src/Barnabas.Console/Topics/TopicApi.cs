@@ -64,6 +64,9 @@ internal static class TopicApi
             ["retentionReminder"] = await ReminderAsync(call, topic.Name, storage),
             ["isProtected"] = call.Node is { } node && TopicRules.Of(node.Image).ProtectorOf(topic.Name) is not null,
             ["mayProduce"] = rights.Allow(AclOperation.Write),
+            ["mayGrow"] = rights.Allow(AclOperation.Alter),
+            ["mayConfigure"] = rights.Allow(AclOperation.AlterConfigs),
+            ["mayReassign"] = survey.ClusterRights.Allow(AclOperation.Alter),
             ["mayEmpty"] = rights.Allow(AclOperation.Delete),
 
             // Delete on the cluster is enough too, but brokers do not report it. It implies Describe.

@@ -143,15 +143,37 @@ internal sealed class ShareStateShard : ICoordinatorShard
         return ShareStateResult.Success;
     }
 
-    private ShareStateResult Summarize(SharePartitionKey key) => _table.Entries.GetValueOrDefault(key)?.Summary is not { } state
-        ? ShareStateResult.Success
-        : new(ErrorCode.None)
+    /// <summary>
+    /// Reports the first offset that is not settled. A write carries the start offset from before its own changes, so the
+    /// stored one may be followed by settled records.
+    /// </summary>
+    private ShareStateResult Summarize(SharePartitionKey key)
+    {
+        if (_table.Entries.GetValueOrDefault(key)?.State is not { } state)
+        {
+            return ShareStateResult.Success;
+        }
+
+        long start = state.StartOffset;
+        foreach (StateBatch batch in state.Batches)
+        {
+            if (batch.FirstOffset > start || !batch.IsSettled)
+            {
+                break;
+            }
+
+            start = Math.Max(start, batch.LastOffset + 1);
+        }
+
+        int complete = state.DeliveryCompleteCount;
+        return new ShareStateResult(ErrorCode.None)
         {
             StateEpoch = state.StateEpoch,
             LeaderEpoch = state.LeaderEpoch,
-            StartOffset = state.StartOffset,
-            DeliveryCompleteCount = state.DeliveryCompleteCount,
+            StartOffset = start,
+            DeliveryCompleteCount = complete < 0 ? complete : (int)Math.Max(complete - (start - state.StartOffset), 0),
         };
+    }
 
     private ShareStateResult Delete(Decision decision, SharePartitionKey key)
     {

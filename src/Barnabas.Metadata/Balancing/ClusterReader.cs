@@ -29,8 +29,6 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
     /// <summary>Kept, because older clusters do not describe a broker that is down.</summary>
     private readonly Dictionary<int, string?> _racks = [];
 
-    /// <summary>Taken from any broker that shows them: they may be in its file, and Apache Kafka hides their values.</summary>
-    private readonly Dictionary<string, string> _balancerSettings = [];
     private Dictionary<PartitionName, (long Bytes, long Rate)> _sample = [];
     private long? _sampledMs;
 
@@ -57,13 +55,13 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         MetadataResponse metadata = await MetadataAsync(_source, null).ConfigureAwait(false);
         var topics = await TopicsAsync(metadata).ConfigureAwait(false);
         Dictionary<PartitionName, LogSnapshot[]> logs = [];
-        _balancerSettings.Clear();
         SortedDictionary<int, BrokerSnapshot> all = [];
         metadata.Brokers.ForEach(broker => _racks[broker.NodeId] = broker.Rack);
 
         // All at once, or each frozen broker would add its timeout.
         var asking = metadata.Brokers.Select(broker => AskAsync(broker.NodeId, journal));
-        foreach (BrokerReport report in await Task.WhenAll(asking).ConfigureAwait(false))
+        BrokerReport[] reports = await Task.WhenAll(asking).ConfigureAwait(false);
+        foreach (BrokerReport report in reports)
         {
             all[report.Id] = BrokerOf(report, logs);
         }
@@ -77,11 +75,7 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         }
 
         var shared = settings.ToDictionary(static setting => setting.Name, static setting => setting.Value);
-        foreach (var (key, value) in _balancerSettings)
-        {
-            shared[key] = shared.GetValueOrDefault(key) ?? value;
-        }
-
+        AddBalancerSettings(shared, reports);
         return new ClusterSnapshot(all.ToDictionary(), partitions)
         {
             Controller = first.ControllerId,
@@ -109,6 +103,27 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
         BalancingException.ThrowIfFailed(response.ErrorCode, "list the moves in progress", response.ErrorMessage);
         return response.Topics.SelectMany(static topic => topic.Partitions, static (topic, p) =>
             (new PartitionName(topic.Name, p.PartitionIndex), p.Replicas.Except(p.RemovingReplicas).ToArray())).ToDictionary();
+    }
+
+    /// <summary>
+    /// Combines the brokers' values, which may be in their files or set for one of them, so that every preview and every run
+    /// has the same: the lowest throttle, and all exclusions.
+    /// </summary>
+    private static void AddBalancerSettings(Dictionary<string, string?> shared, BrokerReport[] reports)
+    {
+        var values = reports.SelectMany(static report => report.Settings)
+            .Where(static setting => setting.Value is not null)
+            .ToLookup(static setting => setting.Name, static setting => setting.Value!);
+        if (values.Contains(Balancer.ThrottleSetting))
+        {
+            shared[Balancer.ThrottleSetting] = values[Balancer.ThrottleSetting]
+                .MinBy(static text => long.TryParse(text, CultureInfo.InvariantCulture, out long rate) ? rate : long.MaxValue);
+        }
+
+        if (values.Contains(Balancer.ExcludeSetting))
+        {
+            shared[Balancer.ExcludeSetting] = string.Join(',', values[Balancer.ExcludeSetting].Except([""]));
+        }
     }
 
     /// <summary>In ZooKeeper mode the metadata may not list them as offline. A new replica may just have no log yet.</summary>
@@ -227,11 +242,6 @@ internal sealed class ClusterReader(IBrokerRequests brokers, Func<long> nowMs)
     private BrokerSnapshot BrokerOf(BrokerReport report, Dictionary<PartitionName, LogSnapshot[]> logs)
     {
         var settings = report.Settings;
-        foreach (var setting in settings.Where(static setting => setting.Value is not null && BalancerKeys.Contains(setting.Name)))
-        {
-            _balancerSettings[setting.Name] = setting.Value!;
-        }
-
         var unknown = new BrokerSnapshot(report.Id, _racks[report.Id], IsUp: true, []);
         var own = settings.Where(static setting => setting.ConfigSource == DynamicBrokerSource);
         return report.Directories is not { } directories ? unknown : unknown with

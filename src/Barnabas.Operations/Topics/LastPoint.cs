@@ -17,6 +17,10 @@ internal sealed record LastPoint(string Topic, IReadOnlyList<long> Ends, PointRe
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>Whether no point was saved, but an earlier one reaches the topic's ends. Nobody knows whether the store still has it.</summary>
+    public bool HasOnlyEarlierPoint =>
+        !Result.IsSaved && Ends.Count > 0 && Ends.Count == Result.Ends.Count && Ends.Zip(Result.Ends).All(static one => one.First <= one.Second);
+
     /// <summary>Returns null if the topic has no backup, or the cluster cannot save a point on demand for this user.</summary>
     public static async Task<LastPoint?> SaveAsync(AdminClient admin, string topic, TimeProvider time, CancellationToken cancellation)
     {
@@ -87,6 +91,12 @@ internal sealed record LastPoint(string Topic, IReadOnlyList<long> Ends, PointRe
         if (Result.IsSaved)
         {
             return $"A restore point was saved first. To undo the deletion{within}, {command}";
+        }
+
+        if (HasOnlyEarlierPoint)
+        {
+            return $"No restore point was saved first. {Result.Reason} An earlier one had all records. "
+                + $"If the store still has that point, you can undo the deletion{within}. To try, {command}";
         }
 
         long unsaved = Ends.Count == Result.Ends.Count ? Ends.Zip(Result.Ends, static (end, saved) => Math.Max(0, end - saved)).Sum() : 0;

@@ -28,6 +28,9 @@ internal sealed class TopicRemoval(AdminClient admin, string topic, bool keepsTo
     /// <summary>Whether the cluster may have a backup, although it cannot save a point of this topic.</summary>
     public bool MayHaveBackup { get; init; } = true;
 
+    /// <summary>The brokers' <c>auto.create.topics.enable</c>; null if the caller does not know it.</summary>
+    public bool? CreatesTopicsOnDemand { get; init; }
+
     /// <summary>Called before the first change. It may throw to prevent that change.</summary>
     public Action? BeforeChange { get; init; }
 
@@ -75,7 +78,10 @@ internal sealed class TopicRemoval(AdminClient admin, string topic, bool keepsTo
         Plan plan = await PlanAsync(contents, shown, isSaved, isGrowing: false).ConfigureAwait(false);
         if (!isSaved && !shown.ContainsKey(WithoutPoint))
         {
-            string failure = $"The restore point could not be saved, so the records since the last one would be lost. {point?.Result.Reason}";
+            string loss = point is { HasOnlyEarlierPoint: true }
+                ? "so this can be undone only if the store still has an earlier one"
+                : "so the records since the last one would be lost";
+            string failure = $"The restore point could not be saved, {loss}. {point?.Result.Reason}";
             plan = plan with { Notes = [], Warnings = [failure.TrimEnd(), .. plan.Warnings] };
         }
 
@@ -105,6 +111,7 @@ internal sealed class TopicRemoval(AdminClient admin, string topic, bool keepsTo
         string? keyWarning = keepsTopic && isCompacted
             ? "The latest value of every key is deleted too. No tombstones are written, so applications keep the values that they have read."
             : null;
+        bool isWritten = stakes.IncludesArrivals && contents.Ends is not null;
         string prospect = savesPoint && internalWarning is null ? "The topic has a backup, so a restore point is saved first."
             : MayHaveBackup ? "This can be undone only if a backup has the topic."
             : "This cannot be undone.";
@@ -118,10 +125,23 @@ internal sealed class TopicRemoval(AdminClient admin, string topic, bool keepsTo
         return Plan.Of($"deletes {loss}{(stakes.IncludesArrivals ? ", and all that arrives meanwhile" : "")}", stakes) with
         {
             Notes = [prospect],
-            Warnings = [.. new[] { internalWarning, keyWarning }.OfType<string>()],
+            Warnings = [.. new[] { internalWarning, keyWarning, isWritten ? ReturnWarning() : null }.OfType<string>()],
             Refusal = refusal,
             Word = topic,
         };
+    }
+
+    /// <summary>For a topic that is being written; null if that topic stays as the action leaves it.</summary>
+    private string? ReturnWarning()
+    {
+        if (keepsTopic || CreatesTopicsOnDemand == false)
+        {
+            return null;
+        }
+
+        string condition = CreatesTopicsOnDemand == true ? "Because" : "If";
+        return $"A producer is writing to {topic}. {condition} the brokers have auto.create.topics.enable=true, it will create the topic "
+            + "again at once, with the default partitions and settings. Stop the producer first.";
     }
 
     private async Task<TopicDescription> DescribeAsync() =>

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Barnabas.Broker.Metrics;
 using Barnabas.Broker.Quotas;
 using Barnabas.Testing;
+using Barnabas.Testing.Time;
 
 namespace Barnabas.Broker.Tests.Quotas;
 
@@ -11,12 +12,16 @@ public sealed class UserTrafficTests
     public void Users_beyond_the_limit_of_series_share_one()
     {
         using var meter = new Meter(nameof(UserTrafficTests));
-        var users = new UserTraffic(new Instruments(meter, maxSeries: 3), maxSeries: 3);
+        var time = new ManualTime();
+        var users = new UserTraffic(new Instruments(meter, maxSeries: 3), maxSeries: 3, time);
 
-        users.Add("User:idle", 0, 0, 0);
+        users.Add("User:idle", null, 0, 0, 0);
         foreach (string user in new[] { "User:ann", "User:bob", "User:cid", "User:dan", "User:ann" })
         {
-            users.Add(user, written: 0, read: 0, throttledMs: 5);
+            // Two connections that wait together count once.
+            users.Add(user, "first", written: 0, read: 0, throttledMs: 5);
+            users.Add(user, "second", written: 0, read: 0, throttledMs: 4);
+            time.Advance(TimeSpan.FromMilliseconds(5));
         }
 
         var series = MeterReadings.Observe(instrument => instrument.Meter == meter && instrument.Name == "barnabas.user.throttled.ms");

@@ -5,6 +5,7 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Metadata.Images;
 using Barnabas.Network.Serving;
+using Barnabas.Operations.Balancing;
 using Barnabas.Testing;
 using Barnabas.WebConsole.Tests.Fixtures;
 
@@ -38,6 +39,41 @@ public sealed class DrainTests
         await site.UntilAsync("GET cluster", static cluster => (int)cluster["brokers"]![0]!["replicas"]! == 0);
 
         IReadOnlyDictionary<string, string> SettingsOf(ConfigResource resource) => site.Cluster.Broker.Image.Configurations.Of(resource);
+    }
+
+    [Fact]
+    [Slow]
+    public async Task A_drain_that_was_interrupted_after_its_last_move_can_be_finished()
+    {
+        await using var site = await StartAsync(TwoBrokers);
+        await site.CallAsync("POST cluster/drain?broker=2", new { });
+        await site.UntilAsync("GET cluster", static cluster => $"{cluster["job"]?["notes"]}".Contains("Broker 2 has no replicas left."));
+        await site.CallAsync("POST cluster/finish", new { }, HttpStatusCode.Conflict);
+
+        // A command that records itself and its throttle, and is never heard of again.
+        var options = new AdminOptions { BootstrapServers = site.Cluster.BootstrapServers };
+        await using (var interrupted = new BalanceWork(options, TimeProvider.System, new Random(1), default))
+        {
+            await interrupted.BeginAsync(await interrupted.ReadAsync(), new Metadata.Balancing.Goals());
+        }
+
+        await site.UntilAsync("GET cluster", static cluster => (bool)cluster["isUnfinished"]!);
+        await site.CallAsync("POST cluster/finish", new { });
+
+        await site.UntilAsync("GET cluster", static cluster => $"{cluster["job"]?["notes"]}".Contains("lifted") && !(bool)cluster["isUnfinished"]!);
+        await site.UntilAsync("GET cluster/balance", static plan => plan["refusal"] is null);
+    }
+
+    [Fact]
+    [Slow]
+    public async Task The_settings_of_a_stopped_broker_say_that_it_is_not_running()
+    {
+        await using var site = await Site.StartAsync(TwoBrokers with { Brokers = 3 });
+        await site.Cluster.Node(3).StopAsync();
+
+        var refusal = await site.CallAsync("GET broker/config?broker=3", null, HttpStatusCode.ServiceUnavailable);
+
+        Assert.Contains("Only a running broker shows its settings", (string?)refusal["error"]);
     }
 
     [Fact]

@@ -26,6 +26,20 @@ public sealed class PlanTests(Shop shop)
     }
 
     [Fact]
+    public async Task The_deletion_of_a_topic_that_is_being_written_says_that_the_topic_returns()
+    {
+        await using var site = await Site.StartAsync(new() { Configuration = Setting("auto.create.topics.enable", "true") });
+        await site.Cluster.CreateTopicAsync("busy");
+        var plan = await site.CallAsync("DELETE topic/plan?topic=busy");
+        Assert.Empty(plan["warnings"]!.AsArray());
+        await site.CallAsync("POST records?topic=busy", new { value = "" });
+
+        var changed = (await site.CallAsync($"DELETE topic?topic=busy&{Shown(plan)}", null, HttpStatusCode.Conflict))["plan"]!;
+
+        Assert.Contains("it will create the topic again", $"{changed["warnings"]}");
+    }
+
+    [Fact]
     public async Task A_protected_topic_is_marked_and_its_plans_are_refused()
     {
         await using var site = await Site.StartAsync();

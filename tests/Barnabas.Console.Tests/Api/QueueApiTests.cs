@@ -53,6 +53,30 @@ public sealed class QueueApiTests
     }
 
     [Fact]
+    public async Task A_stopped_queue_starts_at_its_first_waiting_job_and_reports_deleted_jobs()
+    {
+        await using var site = await Site.StartAsync();
+        await site.FillAsync("mail", 1, 277, Shop.Order);
+        (await site.Cluster.Admin.AlterShareGroupOffsetsAsync("mailers", new Dictionary<TopicPartition, long> { [new("mail", 0)] = 0 })).EnsureSuccess();
+        await using (var consumer = site.Cluster.CreateShareConsumer<string?, string>("mailers"))
+        {
+            consumer.Subscribe(["mail"]);
+            var deliveries = await consumer.ReadAllAsync().Take(200).ToListAsync();
+            await Task.WhenAll(deliveries.Select(static delivery => delivery.AcceptAsync()));
+        }
+
+        Assert.Equal(200, (int)(await site.CallAsync("GET group?group=mailers"))["partitions"]![0]!["start"]!);
+        var step = (await site.CallAsync("POST queue/preview?group=mailers", new { topic = "mail", to = "offset", value = 201 }))[0]!;
+        Assert.Equal((1, 0), ((int)step["skipped"]!, (int)step["repeated"]!));
+
+        await site.CallAsync("DELETE topic/records?topic=mail");
+
+        var partition = (await site.CallAsync("GET group?group=mailers"))["partitions"]![0]!;
+        Assert.Equal((277, 77), ((int)partition["start"]!, (int)partition["deletedUnread"]!));
+        await site.UntilAsync("GET groups", static list => $"{list["groups"]![0]!["reason"]}" == "deleted unread");
+    }
+
+    [Fact]
     public async Task A_queue_shows_a_job_that_keeps_failing()
     {
         await using var site = await Site.StartAsync();

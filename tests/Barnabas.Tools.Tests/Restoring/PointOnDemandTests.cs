@@ -146,7 +146,8 @@ public sealed class PointOnDemandTests
         var query = new PointQuery { Topic = "orders", Ends = [3] };
         Task<PointResult> next = RestorePoints.SaveAsync(admin, query, TimeSpan.FromMinutes(4), Time, default);
         Assert.Equal(PointOutcome.NotInTime, (await next.WaitAsync(LostCluster.Bound, Time)).Outcome);
-        Assert.DoesNotContain("may be lost", (await TopicsAsync(kafka, "delete idle")).Error);
+        string ofIdle = (await TopicsAsync(kafka, "delete idle")).Error;
+        Assert.Contains("No restore point was saved first. The backup did not respond in time. An earlier one had all records.", ofIdle);
         Assert.Contains("may be lost", (await TopicsAsync(kafka, "delete orders")).Error);
         _store.Heal();
     }

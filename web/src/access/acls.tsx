@@ -2,6 +2,7 @@ import { change } from "../page/api";
 import { Dialog, Field, Opens, type Values } from "../page/forms";
 import { Await, Badge, Lines, Notice, Search, searched } from "../page/layout";
 import { useResource } from "../page/live";
+import { useClusterRights } from "../page/rights";
 import { actions, Table, text } from "../page/table";
 import { spaced, visible } from "../page/words";
 import { aclOf, aclsOf, sentence, type Acl, type Role } from "./rule";
@@ -77,6 +78,7 @@ const Remove = ({ acl }: { acl: Acl }) => (
 );
 
 export function Acls() {
+    const { mayAlter } = useClusterRights();
     return (
         <Await resource={useResource<{ hasAuthorizer: boolean; acls: (Acl & { mistake: string | null })[] }>("acls")}>
             {({ hasAuthorizer, acls }) =>
@@ -91,9 +93,13 @@ export function Acls() {
                         <div class="row spread">
                             <Search label="Search ACLs" />
                             <div class="row">
-                                <Opens dialog={<Preset role="producer" />}>Allow a producer</Opens>
-                                <Opens dialog={<Preset role="consumer" />}>Allow a consumer</Opens>
-                                <Opens style="primary" dialog={<Add />}>
+                                <Opens isAllowed={mayAlter} dialog={<Preset role="producer" />}>
+                                    Allow a producer
+                                </Opens>
+                                <Opens isAllowed={mayAlter} dialog={<Preset role="consumer" />}>
+                                    Allow a consumer
+                                </Opens>
+                                <Opens isAllowed={mayAlter} style="primary" dialog={<Add />}>
                                     Add ACL
                                 </Opens>
                             </div>
@@ -127,7 +133,7 @@ export function Acls() {
                                 },
                                 text("Operation", ({ acl }) => acl.operation, "minor"),
                                 actions(({ acl, rule }) => (
-                                    <Opens style="danger" label={`Remove: ${rule}`} dialog={<Remove acl={acl} />}>
+                                    <Opens isAllowed={mayAlter} style="danger" label={`Remove: ${rule}`} dialog={<Remove acl={acl} />}>
                                         Remove
                                     </Opens>
                                 )),

@@ -2,6 +2,7 @@ import { change } from "../page/api";
 import { Dialog, Field, Opens, type Values } from "../page/forms";
 import { Await, Notice, Search, searched } from "../page/layout";
 import { useResource } from "../page/live";
+import { useClusterRights } from "../page/rights";
 import { actions, Table, text } from "../page/table";
 import { hintOf, withoutUnit } from "../page/units";
 import { bytes, count, visible, visibleName } from "../page/words";
@@ -52,7 +53,12 @@ function lackOf({ key, value }: Quota) {
     return key === "connection_creation_rate" ? "Name an IP address." : "Name a user or a client id.";
 }
 
-const Edit = () => (
+function replacedBy({ key, user, clientId, ip }: Quota, quotas: Quota[]) {
+    const old = quotas.find((quota) => quota.key === key && quota.user === user && quota.clientId === clientId && quota.ip === ip);
+    return old && `This replaces the present quota: ${sentence(old)}.`;
+}
+
+const Edit = ({ quotas }: { quotas: Quota[] }) => (
     <Dialog title="Set a quota" action="Save" isReady={(values) => !!sentence(quotaOf(values))} submit={(values) => change("PUT", "quotas", quotaOf(values))}>
         {(values: Values) => (
             <>
@@ -70,6 +76,7 @@ const Edit = () => (
                     </div>
                 )}
                 <small>{"The name <default> stands for everybody without a quota of their own."}</small>
+                <Notice>{replacedBy(quotaOf(values), quotas)}</Notice>
                 <Notice tone="good">{values.value && sentence(quotaOf(values))}</Notice>
                 <Notice tone="warn">{values.value && !sentence(quotaOf(values)) && lackOf(quotaOf(values))}</Notice>
             </>
@@ -84,13 +91,14 @@ const Remove = ({ quota }: { quota: Quota }) => (
 );
 
 export function Quotas() {
+    const { mayAlterConfigs } = useClusterRights();
     return (
         <Await resource={useResource<Quota[]>("quotas")}>
             {(quotas) => (
                 <>
                     <div class="row spread">
                         <Search label="Search quotas" />
-                        <Opens style="primary" dialog={<Edit />}>
+                        <Opens isAllowed={mayAlterConfigs} style="primary" dialog={<Edit quotas={quotas} />}>
                             Set quota
                         </Opens>
                     </div>
@@ -103,7 +111,7 @@ export function Quotas() {
                             text("Quota", sentence, "prose"),
                             text("Setting", (quota) => `${quota.key}=${quota.value}`, "minor"),
                             actions((quota) => (
-                                <Opens style="danger" label={`Remove: ${sentence(quota)}`} dialog={<Remove quota={quota} />}>
+                                <Opens isAllowed={mayAlterConfigs} style="danger" label={`Remove: ${sentence(quota)}`} dialog={<Remove quota={quota} />}>
                                     Remove
                                 </Opens>
                             )),

@@ -64,8 +64,14 @@ const presets = {
 
 export type Role = keyof typeof presets;
 
+/** A preset has one choice of match for all its resources, so * must mean all of them under either choice. */
+function resourceOf(values: Values, resourceType: string) {
+    const name = values[resourceType];
+    return { resourceType, name, patternType: trimmed(name) === "*" ? "Literal" : values.patternType };
+}
+
 /** The values name each resource under its type. Those without a name are left out. */
 export const aclsOf = (role: Role, values: Values) =>
     Object.entries(presets[role]).flatMap(([resourceType, operations]) =>
-        values[resourceType] ? operations.map((operation) => aclOf({ ...values, resourceType, operation, name: values[resourceType] })) : [],
+        values[resourceType] ? operations.map((operation) => aclOf({ ...values, ...resourceOf(values, resourceType), operation })) : [],
     );

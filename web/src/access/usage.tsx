@@ -28,6 +28,7 @@ export function Usage() {
                     <Table<UserUsage>
                         label="Traffic of users"
                         rows={searched(users, (one) => one.user)}
+                        sort="-Written"
                         empty="Nobody has written or read yet."
                         columns={[
                             text("User", (one) => one.user),
@@ -40,6 +41,7 @@ export function Usage() {
                     <Table<PrefixUsage>
                         label="Storage of prefixes"
                         rows={searched(prefixes, (one) => one.prefix)}
+                        sort="-Stored"
                         empty="There are no topics yet."
                         columns={[
                             text("Prefix", (one) => one.prefix),

@@ -2,6 +2,7 @@ import { Confirm } from "../page/confirm";
 import { Field, Opens, type Values } from "../page/forms";
 import { Await, Search, searched } from "../page/layout";
 import { useResource } from "../page/live";
+import { useClusterRights } from "../page/rights";
 import { actions, amount, minor, Table, text } from "../page/table";
 import { visibleName } from "../page/words";
 
@@ -49,13 +50,14 @@ const Remove = ({ user: { name, mechanism } }: { user: User }) => (
 );
 
 export function Users() {
+    const { mayAlter } = useClusterRights();
     return (
         <Await resource={useResource<User[]>("users")}>
             {(users) => (
                 <>
                     <div class="row spread">
                         <Search label="Search users" />
-                        <Opens style="primary" dialog={<Add />}>
+                        <Opens isAllowed={mayAlter} style="primary" dialog={<Add />}>
                             Add user
                         </Opens>
                     </div>
@@ -71,10 +73,19 @@ export function Users() {
                             minor(amount("Iterations", (user) => user.iterations)),
                             actions((user) => (
                                 <>
-                                    <Opens label={`Change password of ${user.name}, ${mechanisms[user.mechanism]}`} dialog={<Edit user={user} />}>
+                                    <Opens
+                                        isAllowed={mayAlter}
+                                        label={`Change password of ${user.name}, ${mechanisms[user.mechanism]}`}
+                                        dialog={<Edit user={user} />}
+                                    >
                                         Change password
                                     </Opens>
-                                    <Opens label={`Remove ${user.name}, ${mechanisms[user.mechanism]}`} style="danger" dialog={<Remove user={user} />}>
+                                    <Opens
+                                        isAllowed={mayAlter}
+                                        label={`Remove ${user.name}, ${mechanisms[user.mechanism]}`}
+                                        style="danger"
+                                        dialog={<Remove user={user} />}
+                                    >
                                         Remove
                                     </Opens>
                                 </>

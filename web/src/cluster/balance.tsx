@@ -42,7 +42,7 @@ function bars(title: string, key: keyof Load, brokers: Broker[], format: (value:
     };
 }
 
-function Balance() {
+function Balance({ mayStart }: { mayStart: boolean }) {
     const [plan, setPlan] = useState<Loaded<Plan>>({});
     useEffect(() => void loaded(call<Plan>("GET", "cluster/balance")).then(setPlan), []);
     async function start() {
@@ -54,7 +54,7 @@ function Balance() {
     return (
         <Dialog
             title="Balance the cluster"
-            action={session().isReadOnly ? undefined : "Start balancing"}
+            action={session().isReadOnly || !mayStart ? undefined : "Start balancing"}
             isReady={() => !!plan.data?.moves && !plan.data.refusal}
             submit={start}
         >
@@ -87,14 +87,14 @@ const History = () => (
     </Dialog>
 );
 
-export const Balancing = () => (
+export const Balancing = ({ mayStart }: { mayStart: boolean }) => (
     <div class="row end">
         {session().hasHistory && (
             <Opens onlyReads dialog={<History />}>
                 Balancer events
             </Opens>
         )}
-        <Opens onlyReads dialog={<Balance />}>
+        <Opens onlyReads dialog={<Balance mayStart={mayStart} />}>
             Balance
         </Opens>
     </div>

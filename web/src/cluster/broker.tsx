@@ -3,11 +3,12 @@ import { ChangeSetting } from "../page/change";
 import { Field, Opens, type Values } from "../page/forms";
 import { Heading, Notice } from "../page/layout";
 import { useResource } from "../page/live";
+import { useClusterRights } from "../page/rights";
 import { parameter } from "../page/route";
 import { NewValue, Settings, type Setting } from "../page/settings";
 
-/** A cluster with eligible leader replicas refuses this setting for a single broker. */
-const ofAllBrokers = "min.insync.replicas";
+/** A cluster with eligible leader replicas refuses min.insync.replicas for a single broker, and the balancer works for all brokers. */
+const isOfAllBrokers = (name: string) => name === "min.insync.replicas" || name.startsWith("barnabas.balancer.");
 
 const Edit = ({ broker, setting }: { broker: string; setting: Setting }) => (
     <ChangeSetting kind="broker" target={broker} name={setting.name}>
@@ -18,7 +19,7 @@ const Edit = ({ broker, setting }: { broker: string; setting: Setting }) => (
                     label="Apply to"
                     name="scope"
                     options={{ [broker]: `Broker ${broker}`, ...(!setting.isPerBroker && { all: "All brokers" }) }}
-                    initial={!setting.isPerBroker && (setting.source === "DynamicDefaultBroker" || setting.name === ofAllBrokers) ? "all" : broker}
+                    initial={!setting.isPerBroker && (setting.source === "DynamicDefaultBroker" || isOfAllBrokers(setting.name)) ? "all" : broker}
                     hint="The value applies at once, survives restarts, and overrides server.properties."
                 />
                 <Notice tone="warn">
@@ -45,6 +46,7 @@ function Unset({ broker, setting: { name, setAs, source } }: { broker: string; s
 }
 
 export function Broker() {
+    const { mayAlterConfigs } = useClusterRights();
     const broker = parameter("broker");
     const actionsOf = (row: Setting) =>
         row.isReadOnly ? (
@@ -54,11 +56,11 @@ export function Broker() {
         ) : (
             <>
                 {row.source.startsWith("Dynamic") && (
-                    <Opens label={`Unset ${row.name}`} dialog={<Unset broker={broker} setting={row} />}>
+                    <Opens isAllowed={mayAlterConfigs} label={`Unset ${row.name}`} dialog={<Unset broker={broker} setting={row} />}>
                         Unset
                     </Opens>
                 )}
-                <Opens label={`Edit ${row.name}`} dialog={<Edit broker={broker} setting={row} />}>
+                <Opens isAllowed={mayAlterConfigs} label={`Edit ${row.name}`} dialog={<Edit broker={broker} setting={row} />}>
                     Edit
                 </Opens>
             </>

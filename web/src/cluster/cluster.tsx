@@ -8,7 +8,7 @@ import { actions, amount, minor, Table, text, type Column } from "../page/table"
 import { offsetAt, time } from "../page/time";
 import { bytes, duration, number, total } from "../page/words";
 import { Balancing } from "./balance";
-import { Drain, JobStatus, Moves, type Job, type Move } from "./moves";
+import { Drain, JobStatus, Moves, Unfinished, type Job, type Move } from "./moves";
 import { DiskUse, MostLag, Traffic, type Counters, type Lagging } from "./overview";
 import { Problems, type Problem } from "./problems";
 import { Old, Troubles, type Trouble } from "./troubles";
@@ -71,6 +71,8 @@ interface Description {
     underReplicated: number;
     moves: Move[];
     job: Job | null;
+    /** Whether a drain or a balance was interrupted, and nothing is moving. */
+    isUnfinished: boolean;
     unchecked: string[];
     time: number;
     traffic: Counters[] | null;
@@ -114,6 +116,7 @@ export function Cluster() {
                     underReplicated,
                     moves,
                     job,
+                    isUnfinished,
                     unchecked,
                     time,
                     traffic,
@@ -152,9 +155,10 @@ export function Cluster() {
                             <MostLag groups={lagging} isComplete={!gaps.length} />
                         </div>
                         <Brokers brokers={brokers} mayDrain={mayDrain} isOld={lacksController} />
-                        {brokers.length > 1 && !lacksController && <Balancing />}
+                        {brokers.length > 1 && !lacksController && <Balancing mayStart={mayDrain} />}
                         {job && <JobStatus job={job} />}
-                        {moves.length > 0 && <Moves moves={moves} />}
+                        {isUnfinished && !job?.isRunning && mayDrain && <Unfinished />}
+                        {moves.length > 0 && <Moves moves={moves} mayRevert={mayDrain} />}
                         {troubles.length > 0 && <Troubles troubles={troubles} total={offline + unreachable + underReplicated} isOld={lacksController} />}
                         {session().hasHistory !== false && <RecentChanges />}
                         <Directories brokers={brokers} />
@@ -166,6 +170,11 @@ export function Cluster() {
     );
 }
 
+function stateOf({ state, directories }: Broker) {
+    if (state === "Up" && directories?.length && directories.every((directory) => directory.isCordoned)) return <Badge tone="warn">Cordoned</Badge>;
+    return <Badge tone={tones[state]}>{state === "Unknown" ? "Unreachable" : state}</Badge>;
+}
+
 const Brokers = ({ brokers, mayDrain, isOld }: { brokers: Broker[]; mayDrain: boolean; isOld: boolean }) => (
     <>
         <h2>Brokers</h2>
@@ -174,7 +183,7 @@ const Brokers = ({ brokers, mayDrain, isOld }: { brokers: Broker[]; mayDrain: bo
             rows={brokers}
             columns={[
                 text("Broker", (broker) => `${broker.id}`),
-                { title: "State", cell: ({ state }) => <Badge tone={tones[state]}>{state === "Unknown" ? "Unreachable" : state}</Badge> },
+                { title: "State", cell: stateOf },
                 minor(text("Address", (broker) => broker.address ?? "unknown")),
                 minor(text("Version", (broker) => broker.version?.split("+")[0] ?? "unknown")),
                 minor(text("Rack", (broker) => broker.rack ?? "–")),

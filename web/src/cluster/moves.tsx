@@ -87,20 +87,35 @@ const RevertAll = () => (
 export interface Job {
     title: string;
     isRunning: boolean;
+    isDone: boolean;
     partitionsLeft: Figure;
     notes: string[];
 }
 
-export const JobStatus = ({ job: { title, isRunning, partitionsLeft, notes } }: { job: Job }) => (
+export const JobStatus = ({ job: { title, isRunning, isDone, partitionsLeft, notes } }: { job: Job }) => (
     <>
         <div class="row">
             <h2>
-                {title} {isRunning ? !!partitionsLeft && <Badge>{count(partitionsLeft, "partition")} to go</Badge> : <Badge tone="bad">Not finished</Badge>}
+                {title} {isRunning && !!partitionsLeft && <Badge>{count(partitionsLeft, "partition")} to go</Badge>}
+                {!isRunning && <Badge tone={isDone ? "good" : "bad"}>{isDone ? "Done" : "Not finished"}</Badge>}
             </h2>
             {!isRunning && <button onClick={() => change("DELETE", "cluster/job")}>Dismiss</button>}
         </div>
-        <Lines tone="warn" lines={notes} />
+        <Lines tone={isDone ? "good" : "warn"} lines={notes} />
     </>
+);
+
+const Finish = () => (
+    <Dialog title="Finish the interrupted work?" action="Finish" submit={() => change("POST", "cluster/finish", {})}>
+        <p>This lifts the throttles, so that the cluster can be balanced again. It moves no replica, and a drained broker stays cordoned.</p>
+    </Dialog>
+);
+
+export const Unfinished = () => (
+    <div class="notice warn row spread">
+        <span>A drain or a balance was interrupted. If the drained broker still has replicas, drain it again. Otherwise finish the work.</span>
+        <Opens dialog={<Finish />}>Finish</Opens>
+    </div>
 );
 
 const progress = (move: Move) =>
@@ -113,11 +128,13 @@ const progress = (move: Move) =>
         </div>
     );
 
-export const Moves = ({ moves }: { moves: Move[] }) => (
+export const Moves = ({ moves, mayRevert }: { moves: Move[]; mayRevert: boolean }) => (
     <>
         <div class="row">
             <h2>Moving {count(moves.length, "partition")}</h2>
-            <Opens dialog={<RevertAll />}>Revert all</Opens>
+            <Opens isAllowed={mayRevert} dialog={<RevertAll />}>
+                Revert all
+            </Opens>
         </div>
         <Table<Move>
             label="Moves"
@@ -127,7 +144,7 @@ export const Moves = ({ moves }: { moves: Move[] }) => (
                 ...route,
                 { title: "Progress", cell: progress },
                 actions((move) => (
-                    <Opens label={`Revert the move of ${nameOf(move)}`} dialog={<Revert move={move} />}>
+                    <Opens isAllowed={mayRevert} label={`Revert the move of ${nameOf(move)}`} dialog={<Revert move={move} />}>
                         Revert
                     </Opens>
                 )),

@@ -10,7 +10,7 @@ import { count, number, spaced, total, visible } from "../page/words";
 import { LagChart } from "./chart";
 import { LetterTopics, RedriveGroup, type ServiceDeadLetters } from "./deadletters";
 import { ageOf, hasStopped, LagReason, type Aged } from "./groups";
-import { Members, topicsOf, type Member } from "./members";
+import { Members, topicsOf, type GroupRights, type Member } from "./members";
 import { Queue, type QueueDescription } from "./queue";
 import { Reset } from "./reset";
 
@@ -40,6 +40,7 @@ interface Description {
     type: string;
     assignor: string;
     coordinator: number;
+    may: GroupRights;
     members: Member[];
     offsets: Offset[];
 }
@@ -66,17 +67,21 @@ export function Group() {
         <>
             <Heading title={group}>
                 {data && (
-                    <Opens style="quiet" dialog={remove}>
+                    <Opens isAllowed={data.may.delete} style="quiet" dialog={remove}>
                         Delete group
                     </Opens>
                 )}
                 {!!committed?.length && (
-                    <Opens style="quiet" dialog={<DeleteOffsets group={group} offsets={committed} />}>
+                    <Opens isAllowed={data?.may.delete} style="quiet" dialog={<DeleteOffsets group={group} offsets={committed} />}>
                         Delete offsets
                     </Opens>
                 )}
                 {!!data?.offsets.length && (
-                    <Opens style="primary" dialog={<Reset group={group} topics={topicsOf(data.offsets)} isActive={data.members.length > 0} />}>
+                    <Opens
+                        isAllowed={data.may.reset}
+                        style="primary"
+                        dialog={<Reset group={group} topics={topicsOf(data.offsets)} isActive={data.members.length > 0} />}
+                    >
                         Reset offsets
                     </Opens>
                 )}

@@ -1,6 +1,12 @@
 import { Table, text } from "../page/table";
 import { visible } from "../page/words";
 
+/** The actions on a group that the user's rights allow. They are true if the rights are unknown. */
+export interface GroupRights {
+    delete: boolean;
+    reset: boolean;
+}
+
 export interface Member {
     memberId: string;
     instanceId: string | null;

@@ -5,10 +5,10 @@ import { Facts, figure, Gaps, Heading, Lines, link, NoCommits, Outdated, Tabs } 
 import { href, leavePage } from "../page/route";
 import { session } from "../page/session";
 import { amount, minor, Table } from "../page/table";
-import { number, spaced, total, visible } from "../page/words";
+import { count, number, spaced, total, visible } from "../page/words";
 import { LagChart } from "./chart";
 import { LetterTopics, type ServiceDeadLetters } from "./deadletters";
-import { Members, topicsOf, type Member } from "./members";
+import { Members, topicsOf, type GroupRights, type Member } from "./members";
 import { Reset } from "./reset";
 
 interface SharePartition {
@@ -16,6 +16,8 @@ interface SharePartition {
     partition: number;
     hasStarted: boolean;
     start: Figure;
+    /** Includes any records that were settled out of order. */
+    deletedUnread: number;
     end: Figure;
     lag: Figure;
     inFlight: Figure;
@@ -34,6 +36,7 @@ export interface QueueDescription {
     notes: string[];
     state: string;
     coordinator: number;
+    may: GroupRights;
     members: Member[];
     /** Empty if the group keeps no dead letters, and null if that is unknown. */
     deadLetterTopic: string | null;
@@ -65,15 +68,19 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
     return (
         <>
             <Heading title={group}>
-                <Opens style="quiet" dialog={<Delete group={group} />}>
+                <Opens isAllowed={data.may.delete} style="quiet" dialog={<Delete group={group} />}>
                     Delete group
                 </Opens>
                 {partitions.length > 0 && (
                     <>
-                        <Opens style="quiet" dialog={<DeleteOffsets group={group} topics={topicsOf(partitions)} />}>
+                        <Opens isAllowed={data.may.delete} style="quiet" dialog={<DeleteOffsets group={group} topics={topicsOf(partitions)} />}>
                             Delete offsets
                         </Opens>
-                        <Opens style="primary" dialog={<Reset kind="queue" group={group} topics={topicsOf(partitions)} isActive={members.length > 0} />}>
+                        <Opens
+                            isAllowed={data.may.reset}
+                            style="primary"
+                            dialog={<Reset kind="queue" group={group} topics={topicsOf(partitions)} isActive={members.length > 0} />}
+                        >
                             Reset offsets
                         </Opens>
                     </>
@@ -83,6 +90,7 @@ export function Queue({ group, data, error }: { group: string; data: QueueDescri
             <Gaps gaps={notes} />
             <Lines tone="bad" lines={deadLetterWarning ? [`${deadLetterWarning[0].toUpperCase()}${deadLetterWarning.slice(1)}.`] : []} />
             <Lines tone="bad" lines={lines((row) => row.problem)} most={mostLines} />
+            <Lines tone="warn" lines={lines((row) => row.deletedUnread > 0 && `${count(row.deletedUnread, "record")} deleted unread`)} most={mostLines} />
             <Lines tone="warn" lines={lines((row) => row.isHeldUp && row.oldest)} most={mostLines} />
             <Lines tone="warn" lines={lines((row) => row.failing)} most={mostLines} />
             <Facts

@@ -1,10 +1,11 @@
+import { Report } from "../page/actions";
 import type { Figure } from "../page/api";
 import { Confirm } from "../page/confirm";
 import { Field, optionalNumber, type Values } from "../page/forms";
 import { Notice } from "../page/layout";
 import { amount, Table, text } from "../page/table";
 import { timeIn, zone } from "../page/time";
-import { number } from "../page/words";
+import { number, visible } from "../page/words";
 
 interface Step {
     topic: string;
@@ -60,7 +61,15 @@ export function Reset({ group, topics, isActive, kind = "group" }: Props) {
     }
 
     return (
-        <Confirm title={`Reset the offsets of ${group}`} action="Reset" route={`PUT ${kind}/offsets`} request={request} details={table} sendsDetails>
+        <Confirm
+            title={`Reset the offsets of ${group}`}
+            action="Reset"
+            route={`PUT ${kind}/offsets`}
+            request={request}
+            details={table}
+            sendsDetails
+            done={() => new Report(visible(`The offsets of ${group} were reset.`))}
+        >
             {({ to, topic }: Values) => (
                 <>
                     <Notice tone="warn">{isActive && "Stop the group's consumers first. Offsets can be reset only while it has no members."}</Notice>

@@ -4,6 +4,7 @@ import type { Action } from "./actions";
 import { call, change, loaded, PlanChanged, url, type Loaded, type Plan } from "./api";
 import { Dialog, Field, staysOpen, type DialogProps, type Values } from "./forms";
 import { Notice } from "./layout";
+import { readable } from "./units";
 import { visible } from "./words";
 
 interface Props<Details, Answer> extends Pick<DialogProps, "action" | "isDangerous" | "children"> {
@@ -68,7 +69,7 @@ export function Confirm<Details = unknown, Answer = unknown>(props: Props<Detail
             {(values: Values) => (
                 <>
                     {typeof children === "function" ? children(values) : children}
-                    <Notice tone="bad">{visible(error ?? plan?.refusal ?? "")}</Notice>
+                    <Notice tone="bad">{visible(readable(error ?? plan?.refusal ?? ""))}</Notice>
                     {plan && !plan.refusal && (
                         <>
                             {[plan.summary, ...plan.notes].map((sentence) => sentence && <p role="status">{visible(sentence)}</p>)}

@@ -4,6 +4,7 @@ import { Action, forgetSuccesses, Progress, Report, useActions } from "./actions
 import { messageOf } from "./api";
 import { ClusterBadge, Notice, type Parent } from "./layout";
 import { session } from "./session";
+import { readable } from "./units";
 import { visible } from "./words";
 
 export type Values = Record<string, string>;
@@ -75,6 +76,8 @@ interface OpensProps extends Parent {
     style?: string;
     /** Keeps the button in a read-only console. */
     onlyReads?: boolean;
+    /** False hides the button, because the brokers would refuse its action. */
+    isAllowed?: boolean;
 }
 
 /** The dialog lives outside the page, so a refresh cannot change which row it acts on. */
@@ -94,8 +97,8 @@ export function openDialog(dialog: VNode, onClose?: () => void) {
 }
 
 /** A button that opens a dialog. */
-export function Opens({ dialog, label, style, onlyReads, children }: OpensProps) {
-    if (session().isReadOnly && !onlyReads) return null;
+export function Opens({ dialog, label, style, onlyReads, isAllowed = true, children }: OpensProps) {
+    if (!isAllowed || (session().isReadOnly && !onlyReads)) return null;
     return (
         <button type="button" class={style} aria-label={label} aria-haspopup="dialog" onClick={() => openDialog(dialog)}>
             {children}
@@ -174,7 +177,7 @@ export function Dialog({ title, action, isDangerous, isReady, submit, onValues, 
             </h2>
             {report ? report.content : typeof children === "function" ? children(values ?? {}) : children}
             <div class="row end closing">
-                <Notice tone="bad">{visible(error)}</Notice>
+                <Notice tone="bad">{visible(readable(error))}</Notice>
                 {running && <Progress action={running} />}
                 <button type="button" onClick={running && !running.isStopping ? () => running.stop() : close}>
                     {action && !report && !running?.isStopping ? "Cancel" : "Close"}

@@ -26,4 +26,11 @@ export const session = () => current!;
 /** Clusters share the browser's storage, and may have topics and groups of the same name. */
 export const storageKey = (key: string) => (session().clusterName ? `${session().clusterName}:${key}` : key);
 
-export const remember = (loaded: Session) => (current = loaded);
+/** The charts' readings outlast a reload of the tab, but not a change of its user. */
+export function remember(loaded: Session) {
+    current = loaded;
+    const user = loaded.user ?? "";
+    if ((sessionStorage.getItem(storageKey("user")) ?? "") !== user) sessionStorage.removeItem(storageKey("charts"));
+    sessionStorage.setItem(storageKey("user"), user);
+    return loaded;
+}

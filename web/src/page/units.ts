@@ -1,5 +1,5 @@
 // Durations and sizes, which the user types with a unit and Kafka takes as plain numbers.
-import { bytes, count, duration } from "./words";
+import { bytes, count, exactDuration } from "./words";
 
 interface Scale {
     /** Each unit's spellings in small letters, as a pattern, with its size. */
@@ -10,7 +10,7 @@ interface Scale {
 
 const durations: Scale = {
     units: { "ms|milliseconds?": 1, "s|secs?|seconds?": 1000, "mins?|minutes?": 60_000, "h|hours?": 3_600_000, "d|days?": 86_400_000, "w|weeks?": 604_800_000 },
-    words: duration,
+    words: exactDuration,
     examples: "45s, 10min, 12h or 30d",
 };
 
@@ -54,6 +54,19 @@ export function inWords(name: string, text: string | null) {
     if (value >= 2 ** 63 || (value === -1 && name.includes("retention."))) return "no limit";
     return value >= 0 ? measure.scale.words(value * measure.base) : "";
 }
+
+/** Spells out the numbers of a rule's "retention.ms must be at most 604800000". One that its words would round stays beside them. */
+export const withUnits = (text: string) =>
+    text.replace(/([\w.]+) must be .*/, (demand, key: string) =>
+        demand.replace(/(?<= )\d+\b/g, (digits) => {
+            const words = inWords(key, digits);
+            if (!words) return digits;
+            return /^[\d,]+ /.test(words) && withoutUnit(key, words.replaceAll(",", "")) === digits ? words : `${words} (${digits})`;
+        }),
+    );
+
+/** A message of the node, in which a rule's refusal has units. */
+export const readable = (message: string) => (/^The rule '/.test(message) ? withUnits(message) : message);
 
 /** What a field says about the text in it. */
 export function hintOf(name: string, typed = "") {

@@ -1,20 +1,24 @@
 /** As 1,234.5. Intl.NumberFormat would hold the first page up for 50 ms, while the browser loads its tables. */
 export const number = (value: number) => value.toFixed(1).replace(/\B(?=(\d{3})+\.)|\.0$/g, (match) => (match ? "" : ","));
 
-export const count = (value: number, noun: string) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
+export const count = (value: number, noun: string) => `${number(value)} ${noun}${number(value) === "1" ? "" : "s"}`;
 
 export function bytes(value: number) {
     const power = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), 4);
     return `${number(value / 1024 ** power)} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
 }
 
-export function duration(ms: number) {
-    const [unit, size] = Object.entries({ day: 86_400_000, hour: 3_600_000, minute: 60_000, second: 1000 }).find(([, size]) => ms >= size) ?? [
-        "millisecond",
-        1,
-    ];
+const timeUnits = Object.entries({ day: 86_400_000, hour: 3_600_000, minute: 60_000, second: 1000 });
+
+function inLargestUnit(ms: number, fits: (size: number) => boolean) {
+    const [unit, size] = timeUnits.find(([, size]) => ms >= size && fits(size)) ?? ["millisecond", 1];
     return count(ms / size, unit);
 }
+
+export const duration = (ms: number) => inLargestUnit(ms, () => true);
+
+/** For a setting, which must not be rounded: 25 hours are not 1 day. */
+export const exactDuration = (ms: number) => inLargestUnit(ms, (size) => (ms * 10) % size === 0);
 
 /** Turns PreparingRebalance into "Preparing rebalance". */
 export const spaced = (name: string) => name.replace(/\B[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);

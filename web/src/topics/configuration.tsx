@@ -5,7 +5,7 @@ import { useResource } from "../page/live";
 import { NewValue, Settings, type Setting } from "../page/settings";
 import { Rules } from "./rules";
 
-export function Configuration({ topic }: { topic: string }) {
+export function Configuration({ topic, mayChange }: { topic: string; mayChange: boolean }) {
     const path = url("topic/config", { topic });
     const edit = (setting: Setting) => (
         <ChangeSetting kind="topic" target={topic} name={setting.name}>
@@ -20,11 +20,11 @@ export function Configuration({ topic }: { topic: string }) {
     const actionsOf = (row: Setting) => (
         <>
             {row.source === "DynamicTopic" && (
-                <Opens label={`Unset ${row.name}`} dialog={unset(row)}>
+                <Opens isAllowed={mayChange} label={`Unset ${row.name}`} dialog={unset(row)}>
                     Unset
                 </Opens>
             )}
-            <Opens label={`Edit ${row.name}`} dialog={edit(row)}>
+            <Opens isAllowed={mayChange} label={`Edit ${row.name}`} dialog={edit(row)}>
                 Edit
             </Opens>
         </>

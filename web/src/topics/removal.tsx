@@ -27,7 +27,7 @@ export function Delete({ topic }: { topic: string }) {
 export function Empty({ topic, onEmptied }: { topic: string; onEmptied: () => void }) {
     function done(deletion: Deletion) {
         onEmptied();
-        return adviceOf(`Emptied ${topic}`, deletion);
+        return adviceOf(`Emptied ${topic}`, deletion) ?? new Report(`Emptied ${topic}.`);
     }
     return (
         <Confirm title={`Empty ${topic}?`} action="Empty" route="DELETE topic/records" done={done} {...removal(topic)}>

@@ -2,23 +2,13 @@ import { url } from "../page/api";
 import { Await, Lines } from "../page/layout";
 import { useResource } from "../page/live";
 import { Table, text } from "../page/table";
-import { inWords, withoutUnit } from "../page/units";
+import { withUnits } from "../page/units";
 
 interface Rule {
     name: string;
     isProtecting: boolean;
     demands: string[];
     breaches: string[];
-}
-
-/** Spells out the numbers of "retention.ms must be at most 604800000". One that its words would round stays beside them. */
-function withUnits(demand: string) {
-    const [key] = demand.split(" ");
-    return demand.replace(/(?<= )\d+\b/g, (digits) => {
-        const words = inWords(key, digits);
-        if (!words) return digits;
-        return /^[\d,]+ /.test(words) && withoutUnit(key, words.replaceAll(",", "")) === digits ? words : `${words} (${digits})`;
-    });
 }
 
 const demandsOf = ({ isProtecting, demands }: Rule) => [...(isProtecting ? ["cannot be deleted or emptied"] : []), ...demands.map(withUnits)].join("; ");

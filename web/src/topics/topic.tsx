@@ -2,8 +2,9 @@ import { useState } from "preact/hooks";
 import { Reassign } from "../cluster/moves";
 import { Events } from "../cluster/why";
 import { GroupTable, type GroupSummary } from "../groups/groups";
+import { Report } from "../page/actions";
 import { change, url, type Figure } from "../page/api";
-import { Dialog, Field, Opens } from "../page/forms";
+import { Dialog, Field, Opens, type Values } from "../page/forms";
 import { Await, Badge, Facts, figure, Heading, Lines, Notice, Tabs } from "../page/layout";
 import { useResource } from "../page/live";
 import { parameter } from "../page/route";
@@ -48,6 +49,9 @@ interface Description {
     retentionReminder: Reminder | null;
     /** These are true if the user's rights are unknown. */
     mayProduce: boolean;
+    mayGrow: boolean;
+    mayConfigure: boolean;
+    mayReassign: boolean;
     mayEmpty: boolean;
     mayDelete: boolean;
     partitions: Partition[];
@@ -87,7 +91,20 @@ export function Topic() {
                 )}
             </Heading>
             <Await resource={resource}>
-                {({ summary, cleanupPolicy, copy, isHeldByRestore, retentionReminder, partitions, tiers, groups, transactions }) => (
+                {({
+                    summary,
+                    cleanupPolicy,
+                    copy,
+                    isHeldByRestore,
+                    retentionReminder,
+                    partitions,
+                    tiers,
+                    groups,
+                    transactions,
+                    mayGrow,
+                    mayConfigure,
+                    mayReassign,
+                }) => (
                     <>
                         {isHeldByRestore ? <RestoreNotice topic={topic} /> : <CopyNotice copy={copy} />}
                         <Notice>
@@ -107,7 +124,7 @@ export function Topic() {
                             query={{ topic }}
                             tabs={{
                                 Records: <Records key={timesEmptied} topic={topic} isCompacted={!!cleanupPolicy?.includes("compact")} />,
-                                Partitions: <Partitions topic={topic} partitions={partitions} tiers={tiers} />,
+                                Partitions: <Partitions topic={topic} partitions={partitions} tiers={tiers} mayGrow={mayGrow} mayReassign={mayReassign} />,
                                 Groups: (
                                     <GroupTable
                                         groups={groups}
@@ -119,7 +136,7 @@ export function Topic() {
                                     />
                                 ),
                                 Schemas: session().hasRegistry && <TopicSubjects topic={topic} />,
-                                Configuration: <Configuration topic={topic} />,
+                                Configuration: <Configuration topic={topic} mayChange={mayConfigure} />,
                                 Why: session().hasHistory !== false && <Events kind="topic" name={topic} />,
                             }}
                         >
@@ -152,11 +169,22 @@ function outOfSync({ outOfSync, adding }: Partition) {
     );
 }
 
-function Partitions({ topic, partitions, tiers }: { topic: string } & Pick<Description, "partitions" | "tiers">) {
+function Partitions({
+    topic,
+    partitions,
+    tiers,
+    mayGrow,
+    mayReassign,
+}: { topic: string } & Pick<Description, "partitions" | "tiers" | "mayGrow" | "mayReassign">) {
     const byIndex = new Map(tiers?.map((one) => [one.partition, one]));
     const ifTiered = (title: string, key: keyof Tiers) => (tiers ? [minor(amount<Partition>(title, (row) => byIndex.get(row.index)?.[key] ?? null))] : []);
+    async function add({ total }: Values) {
+        await change("PUT", url("topic/partitions", { topic }), Number(total));
+        return new Report(`${topic} now has ${count(Number(total), "partition")}.`);
+    }
+
     const grow = (
-        <Dialog title="Add partitions" action="Add" submit={({ total }) => change("PUT", url("topic/partitions", { topic }), Number(total))}>
+        <Dialog title="Add partitions" action="Add" submit={add}>
             <p>
                 The topic has {count(partitions.length, "partition")}. With more, new records of a key may go to another partition than its old ones. Partitions
                 cannot be removed.
@@ -182,14 +210,20 @@ function Partitions({ topic, partitions, tiers }: { topic: string } & Pick<Descr
                     ...(tiers ? [minor(amount<Partition>("Local size", (row) => row.bytes, bytes))] : []),
                     minor(amount<Partition>("Size", sizeOf, bytes)),
                     actions((row) => (
-                        <Opens label={`Reassign partition ${row.index}`} dialog={<Reassign topic={topic} partition={row.index} from={row.replicas} />}>
+                        <Opens
+                            isAllowed={mayReassign}
+                            label={`Reassign partition ${row.index}`}
+                            dialog={<Reassign topic={topic} partition={row.index} from={row.replicas} />}
+                        >
                             Reassign
                         </Opens>
                     )),
                 ]}
             />
             <div class="row end">
-                <Opens dialog={grow}>Add partitions</Opens>
+                <Opens isAllowed={mayGrow} dialog={grow}>
+                    Add partitions
+                </Opens>
             </div>
         </>
     );

@@ -87,12 +87,7 @@ internal sealed class BalancerLoop(NodeContext node, INodeMetadata metadata, IBr
 
         string mode = configuration.Get(BalancerConfigs.BalancerMode);
         long healAfterMs = mode == BalancerConfigs.Off ? -1 : configuration.Get(BalancerConfigs.BalancerHealAfterMs);
-        var settings = new Goals(LastGoalOf(mode))
-        {
-            Throttle = configuration.Get(BalancerConfigs.BalancerThrottle),
-            IsExcluded = Goals.Exclusion(configuration.Get(BalancerConfigs.BalancerExcludeTopics)),
-            Growth = GrowingTopics.Factors(metadata, configuration),
-        };
+        Goals settings = SettingsIn(cluster, configuration) with { UpTo = LastGoalOf(mode) };
         Round round = await balancer.StepAsync(cluster, pilot.GoalsFor(cluster, settings, healAfterMs, NowMs)).ConfigureAwait(false);
         round.Refusals.InsertRange(0, pilot.Refusal is { } refusal ? [refusal] : []);
         round.Notes = [.. Autopilot.Advice(round), .. round.Notes];
@@ -104,6 +99,19 @@ internal sealed class BalancerLoop(NodeContext node, INodeMetadata metadata, IBr
         }
 
         return healAfterMs < 0 ? IdleIntervalMs : Math.Clamp(healAfterMs, BusyIntervalMs, IdleIntervalMs);
+    }
+
+    /// <summary>The throttle and the exclusions come from the snapshot, as they do for every preview.</summary>
+    private Goals SettingsIn(ClusterSnapshot cluster, BrokerConfiguration configuration)
+    {
+        // The snapshot lacks the settings of a broker that has not responded, which may be this one.
+        Func<string, bool> isExcludedHere = Goals.Exclusion(configuration.Get(BalancerConfigs.BalancerExcludeTopics));
+        Func<string, bool> isExcluded = Goals.ExclusionOf(cluster) ?? isExcludedHere;
+        return Goals.Of(cluster) with
+        {
+            IsExcluded = topic => isExcluded(topic) || isExcludedHere(topic),
+            Growth = GrowingTopics.Factors(metadata, configuration).Where(topic => !isExcluded(topic.Key)).ToDictionary(),
+        };
     }
 
     private static Goal LastGoalOf(string mode) => mode switch

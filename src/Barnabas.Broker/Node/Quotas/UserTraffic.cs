@@ -10,12 +10,18 @@ internal sealed class UserTraffic
     /// <summary>Stands for the users beyond the limit of series. No principal lacks a colon.</summary>
     private const string Others = "others";
 
+    private const string ConsoleClientId = "barnabas-console";
+
     private readonly ConcurrentDictionary<string, Totals> _users = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
+    private readonly TimeProvider _time;
+    private readonly long _started;
     private volatile int _room;
 
-    public UserTraffic(Instruments instruments, int maxSeries)
+    public UserTraffic(Instruments instruments, int maxSeries, TimeProvider time)
     {
+        _time = time;
+        _started = time.GetTimestamp();
         _room = maxSeries - 1;
         Declare("written.bytes", "Bytes of a user's produce requests, as quotas count them.", static user => user.Written);
         Declare("read.bytes", "Bytes of records sent to a user's consumers.", static user => user.Read);
@@ -33,14 +39,31 @@ internal sealed class UserTraffic
         ThrottledMs = Interlocked.Read(ref user.Value.ThrottledMs),
     });
 
-    public void Add(string principal, long written, long read, int throttledMs)
+    public void Add(string principal, string? clientId, long written, long read, int throttledMs)
     {
         if (written > 0 || read > 0 || throttledMs > 0)
         {
-            Totals totals = _users.TryGetValue(principal, out var known) ? known : Admit(principal);
+            // Pages read records by themselves. That traffic is kept apart, not dropped, because any client can take this id.
+            string name = clientId == ConsoleClientId ? $"{principal} (console)" : principal;
+            Totals totals = _users.TryGetValue(name, out var known) ? known : Admit(name);
             Interlocked.Add(ref totals.Written, written);
             Interlocked.Add(ref totals.Read, read);
-            Interlocked.Add(ref totals.ThrottledMs, throttledMs);
+            if (throttledMs > 0)
+            {
+                AddDelay(totals, throttledMs);
+            }
+        }
+    }
+
+    /// <summary>Adds the part of a delay that no other covers, because a user's connections are held back at the same time.</summary>
+    private void AddDelay(Totals totals, int delayMs)
+    {
+        long nowMs = (long)_time.GetElapsedTime(_started).TotalMilliseconds;
+        lock (totals.Gate)
+        {
+            long fromMs = Math.Max(nowMs, totals.ThrottledUntilMs);
+            totals.ThrottledUntilMs = Math.Max(fromMs, nowMs + delayMs);
+            Interlocked.Add(ref totals.ThrottledMs, totals.ThrottledUntilMs - fromMs);
         }
     }
 
@@ -65,5 +88,8 @@ internal sealed class UserTraffic
         public long Written;
         public long Read;
         public long ThrottledMs;
+        public long ThrottledUntilMs;
+
+        public Lock Gate { get; } = new();
     }
 }

@@ -34,6 +34,7 @@ internal sealed class RequestMetrics(Instruments instruments, TrafficMetrics tra
         bool isOfConsumer = context.IsFromFollower == false || response is ShareFetchResponse;
         users.Add(
             context.Connection.PrincipalText,
+            context.ClientId,
             written: context.ApiKey == ApiKey.Produce ? context.Bytes : 0,
             read: isOfConsumer && response is not null ? MeteredRequest.BytesOf(response) : 0,
             Math.Max(delayMs, 0));

@@ -64,6 +64,7 @@ internal sealed class DrainCheck(TimeProvider time)
             && !image.Topics.ById.Values.SelectMany(static topic => topic.Partitions).Any(IsMoving);
         return !isUnfinished ? null : ProblemKind.BalancingUnfinished.Of(
             "A drain or a balance has not finished, and nothing is moving. Its throttle stays in place, and it keeps others from balancing.",
-            "If its command or its console has stopped, start it again, or end it with `barnabas balance --bootstrap-server HOST:PORT --cancel`.");
+            "If its command or its console has stopped, start it again, choose Finish on the console's Cluster page, "
+            + "or end it with `barnabas balance --bootstrap-server HOST:PORT --cancel`.");
     }
 }

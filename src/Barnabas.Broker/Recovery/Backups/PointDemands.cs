@@ -24,11 +24,15 @@ internal sealed class PointDemands(NodeContext node, RemoteTier tier, BackupCons
     private volatile RoundResult? _latest;
     private volatile Stall? _stall;
 
+    /// <summary>Whether the last round has written the latest point. After a failure, the store may no longer have that point.</summary>
+    private volatile bool _isLatestSure;
+
     private int Leader => tier.Metadata.Image?.Partitions[0].Leader ?? -1;
 
     /// <summary>The result is null if this broker makes no restore points.</summary>
     public void OnEnded(RoundResult? result)
     {
+        _isLatestSure = result is { List: not null };
         if (result is null or { List: not null })
         {
             _latest = result;
@@ -51,7 +55,7 @@ internal sealed class PointDemands(NodeContext node, RemoteTier tier, BackupCons
             return GiveUp(query, stall.Reason);
         }
 
-        if (precedesDeletion && member.Requests.Delay > TimeSpan.Zero
+        if (precedesDeletion && _isLatestSure && member.Requests.Delay > TimeSpan.Zero
             && TopicCoverage.Of(_latest, query.Topic) is { } latest && latest.HasEndsOf(query))
         {
             return WithKeeping(latest.ToReply(PointOutcome.Saved));
@@ -146,15 +150,10 @@ internal sealed class PointDemands(NodeContext node, RemoteTier tier, BackupCons
         return Unsaved(query, reason);
     }
 
-    /// <summary>A deletion loses nothing if the topic has had no new records since the last point.</summary>
+    /// <summary>Tells the ends of the latest point. That point never counts as saved, because no round has confirmed that it still exists.</summary>
     private PointReply Unsaved(PointQuery query, string reason)
     {
         TopicCoverage? latest = TopicCoverage.Of(_latest, query.Topic);
-        if (latest is not null && latest.HasEndsOf(query))
-        {
-            return WithKeeping(latest.ToReply(PointOutcome.Saved));
-        }
-
         PointReply reply = latest is not null && (query.TopicId == Guid.Empty || query.TopicId == latest.TopicId)
             ? latest.ToReply(PointOutcome.NotInTime)
             : new PointReply { Outcome = (sbyte)PointOutcome.NotInTime };

@@ -175,7 +175,9 @@ internal sealed class PointsPart : BackgroundPart
             }
             catch (ObjectStoreException failure)
             {
-                ended.Complete(new RoundResult(failure.Message));
+                var failed = new RoundResult(failure.Message);
+                _demands.OnEnded(failed);
+                ended.Complete(failed);
                 wait = OnFailed(failure);
             }
 
