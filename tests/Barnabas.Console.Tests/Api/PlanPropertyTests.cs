@@ -24,14 +24,23 @@ public sealed class PlanPropertyTests
             ["barnabas.log.keep.late.records"] = "false",
             ["log.retention.check.interval.ms"] = "100",
             ["log.initial.task.delay.ms"] = "0",
+
+            // Retention deletes whole batches, and finds them by the index.
+            ["log.index.interval.bytes"] = "1",
         };
         await using var site = await Site.StartAsync(new() { Configuration = file });
+        await using var producer = site.Cluster.CreateProducer<string?, string>();
         foreach (string topic in Names())
         {
             // The records are a day apart, and the limit lies halfway between two of them.
             int count = _random.Next(2, 9);
             long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-            await site.FillAsync(topic, 1, count, id => Shop.Order(id) with { Timestamp = nowMs - ((count - id) * Day) });
+            await site.Cluster.CreateTopicAsync(topic);
+            for (int id = 0; id < count; id++)
+            {
+                await producer.SendAsync(Shop.Order(id) with { Topic = topic, Timestamp = nowMs - ((count - id) * Day) });
+            }
+
             Dictionary<string, string> change = new() { ["retention.ms"] = $"{(_random.Next(count) * Day) + (Day / 2)}" };
 
             var plan = await site.CallAsync($"PUT topic/config/plan?topic={topic}", change);

@@ -68,10 +68,26 @@ public sealed class ApacheTranscriptTests
             _ when result.Error != ErrorCode.None => result.Error == ErrorCode.InvalidRequest ? $" {result.Message}" : "",
             "read" => $" {result.StateEpoch} {result.StartOffset}"
                 + string.Concat(result.Batches.Select(static batch => $" {batch.FirstOffset},{batch.LastOffset},{batch.DeliveryState},{batch.DeliveryCount}")),
-            "summarize" => $" {result.StateEpoch} {result.LeaderEpoch} {result.StartOffset} {result.DeliveryCompleteCount}",
+            "summarize" => $" {result.StateEpoch} {result.LeaderEpoch} {ProgressOf(bench, result)}",
             _ => "",
         };
         return $"{text} | {(int)result.Error}{details} |{string.Concat(bench.TakeRecords().Select(BytesOf))}";
+    }
+
+    /// <summary>Apache Kafka's summary has the stored figures. Ours passes the settled records after the stored start offset.</summary>
+    private static string ProgressOf(ShareStateBench bench, ShareStateResult summary)
+    {
+        ShareSnapshot stored = bench.Shard.States.Select(static entry => entry.State).SingleOrDefault(new ShareSnapshot());
+        long first = stored.StartOffset;
+        while (stored.Batches.Any(batch => batch.FirstOffset <= first && first <= batch.LastOffset && batch.DeliveryState is 2 or 4))
+        {
+            first++;
+        }
+
+        Assert.Equal(first, summary.StartOffset);
+        long complete = stored.DeliveryCompleteCount;
+        Assert.Equal(complete < 0 ? complete : Math.Max(complete - (first - stored.StartOffset), 0), summary.DeliveryCompleteCount);
+        return $"{stored.StartOffset} {stored.DeliveryCompleteCount}";
     }
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);

@@ -77,7 +77,7 @@ public sealed class ShareStateSweepTests
         Assert.Equal(prunesEarly ? [written] : [], bench.Pruned);
         var successor = new ShareStateBench();
         bench.Log.Skip((int)bench.Pruned.LastOrDefault()).ToList().ForEach(record => successor.ReplayFromLog(record));
-        Assert.Equal((5, ShareStateSweep.MinPrunedRecords - 1), (successor.Summarize(Mail).StartOffset, successor.Summarize(Jobs).StartOffset));
+        Assert.Equal((5, ShareStateSweep.MinPrunedRecords - 1), (successor.Read(Mail).StartOffset, successor.Read(Jobs).StartOffset));
     }
 
     [Fact]

@@ -26,11 +26,14 @@ export const session = () => current!;
 /** Clusters share the browser's storage, and may have topics and groups of the same name. */
 export const storageKey = (key: string) => (session().clusterName ? `${session().clusterName}:${key}` : key);
 
-/** The charts' readings outlast a reload of the tab, but not a change of its user. */
+/** What a tab keeps, such as the charts' readings, must not outlast a change of its user. Pages hear of that as "newuser". */
 export function remember(loaded: Session) {
     current = loaded;
     const user = loaded.user ?? "";
-    if ((sessionStorage.getItem(storageKey("user")) ?? "") !== user) sessionStorage.removeItem(storageKey("charts"));
+    if ((sessionStorage.getItem(storageKey("user")) ?? "") !== user) {
+        sessionStorage.removeItem(storageKey("charts"));
+        dispatchEvent(new Event("newuser"));
+    }
     sessionStorage.setItem(storageKey("user"), user);
     return loaded;
 }

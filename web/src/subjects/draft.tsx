@@ -22,6 +22,7 @@ interface Registered {
 
 /** What the user has typed in each subject's Check tab, which outlasts a look at the other tabs. */
 const drafts = new Map<string, Values>();
+addEventListener("newuser", () => drafts.clear());
 
 function whyUnregistered({ version, latestVersion }: Registered) {
     const known = `Nothing was registered. The subject already has this schema${version ? ` as version ${version}` : ""}`;
