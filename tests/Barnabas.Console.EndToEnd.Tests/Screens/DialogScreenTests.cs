@@ -52,7 +52,7 @@ public sealed class DialogScreenTests(ShopInBrowser shop)
         await tab.PressAsync("Edit log.retention.bytes");
         await tab.FillAsync("Value", "1 KiB");
         await tab.PressAsync("Save");
-        await tab.SeeAsync("topics can be deleted");
+        await tab.SeeAsync("This keeps less data, and can delete about");
         await tab.ConfirmAsync("Cancel");
     }
 
