@@ -181,7 +181,7 @@ internal sealed class BrokerParts
 
         parts.Add(new MemoryReport(
             node, producers.RefreshAsync, groups.Coordinator.Memory!.RefreshAsync, transactions.Coordinator.Memory!.RefreshAsync));
-        parts.Add(new UsersPart(users, metadata.Image));
+        parts.Add(new UsersPart(node, users, metadata.Image));
         parts.Add(new StatusPart(node, links, metadata.Source, replication.Partitions));
         Monitor = parts.Add(new NodeMonitor(node, metadata.Source, stalls, pushed.Instances, _clients, _controllers)
         {

@@ -1,8 +1,8 @@
 using Barnabas.Broker;
 using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Configuration.Definitions;
-using Barnabas.Broker.Requests;
 using Barnabas.Client.Administration.Security;
+using Barnabas.Metadata.Security;
 using Barnabas.Operations.Plans;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
@@ -61,8 +61,7 @@ internal static class UserPlan
         }
 
         var image = node.Image;
-        var verdict = new AclQuery($"User:{user}", "127.0.0.1", Right.AlterCluster, image.Features.MetadataVersion.SupportsAclRanges)
-            .On(image.Acls.Index, "kafka-cluster");
-        return verdict.HasAcls ? (AclPermission?)verdict.Rule?.PermissionType == AclPermission.Allow : settings.AllowsWithoutAcl;
+        var query = new AclQuery($"User:{user}", "127.0.0.1", ResourceType.Cluster, Acl.Alter, image.Features.MetadataVersion.SupportsAclRanges);
+        return query.On(image.Acls.Index, Acl.ClusterName).Allows(settings.AllowsWithoutAcl);
     }
 }

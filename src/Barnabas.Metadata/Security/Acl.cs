@@ -25,7 +25,13 @@ internal static class Acl
     public const sbyte Allow = 3;
 
     public const sbyte AllOperations = 2;
+    public const sbyte Read = 3;
     public const sbyte Write = 4;
+    public const sbyte Delete = 6;
+    public const sbyte Alter = 7;
+    public const sbyte Describe = 8;
+    public const sbyte DescribeConfigs = 10;
+    public const sbyte AlterConfigs = 11;
 
     /// <summary>TWO_PHASE_COMMIT.</summary>
     public const sbyte LastOperation = 15;

@@ -2,9 +2,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Control.Configs;
-using Barnabas.Metadata.Rules;
 
 namespace Barnabas.Operations.Declaring;
 
@@ -19,73 +17,70 @@ internal sealed class Claims
     /// <summary>A key may have 32,767 bytes.</summary>
     private const int HashesPerKey = 2000;
 
-    private readonly ClusterState _state;
+    private readonly ILookup<string, string> _keysByOwner;
 
+    /// <param name="settings">The cluster-wide settings.</param>
     /// <exception cref="OperationException">Somebody has changed the settings.</exception>
-    public Claims(ClusterState state)
+    public Claims(IReadOnlyDictionary<string, string> settings)
     {
-        _state = state;
-        foreach (string key in state.Settings.Keys.Where(static key => key.StartsWith(KeyPrefix, StringComparison.Ordinal)))
-        {
-            int dot = key.LastIndexOf('.');
-            if (dot < KeyPrefix.Length || !Base64Url.IsValid(key.AsSpan(dot + 1), out int length) || length % sizeof(ulong) != 0)
-            {
-                throw new OperationException($"The cluster-wide setting {key} is damaged. Delete that setting.");
-            }
-
-            string owner = key[KeyPrefix.Length..dot];
-            ByOwner.TryAdd(owner, []);
-            ByOwner[owner].UnionWith(
-                Base64Url.DecodeFromChars(key.AsSpan(dot + 1)).Chunk(sizeof(ulong)).Select(static hash => BinaryPrimitives.ReadUInt64BigEndian(hash)));
-        }
+        _keysByOwner = settings.Keys.Where(static key => key.StartsWith(KeyPrefix, StringComparison.Ordinal)).ToLookup(OwnerOf);
+        ByOwner = _keysByOwner.ToDictionary(static keys => keys.Key, static keys => keys.SelectMany(Decode).ToHashSet());
     }
 
-    public Dictionary<string, HashSet<ulong>> ByOwner { get; } = [];
+    public Dictionary<string, HashSet<ulong>> ByOwner { get; }
 
     /// <summary>The claim on a subject, or on one of its settings.</summary>
     public static ulong On(Subject subject, string key = "") =>
         BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{subject.Kind}\n{subject.Name}\n{key}")));
 
-    /// <summary>Of the present things, those that the predicate selects by their claims, and the ACLs that lie within the prefixes.</summary>
-    public Ownership Select(Func<ulong, bool> isOwn, Func<ulong, bool> isOfOthers, IReadOnlyCollection<string> prefixes)
-    {
-        bool Owns(ulong claim) => isOwn(claim) && !isOfOthers(claim);
-        bool IsInPrefix(AclBinding acl) =>
-            acl is { Permission: AclPermission.Allow, ResourceType: AclResourceType.Topic or AclResourceType.Group or AclResourceType.TransactionalId }
-            && prefixes.Contains(acl.ResourceName[..(acl.ResourceName.IndexOf('.', StringComparison.Ordinal) + 1)]);
-        return new Ownership(
-            [
-                .. from subject in _state.Topics.Keys.Append(SettingsPlan.Cluster)
-                   from setting in _state.SettingsOf(subject)!
-                   where (subject != SettingsPlan.Cluster || TopicRule.IsKey(setting.Key)) && Owns(On(Subject.OfSetting(subject, setting.Key), setting.Key))
-                   select new OwnedSetting(subject, setting.Key, Before: null, setting.Value, Replaced: null),
-            ],
-            [
-                .. from entity in _state.Quotas
-                   from quota in entity.Value
-                   where Owns(On(Subject.Quota(entity.Key), quota.Key))
-                   select new OwnedSetting(entity.Key, quota.Key, Before: null, quota.Value, Replaced: null),
-            ],
-            [.. from acl in _state.Acls ?? [] let claim = On(Subject.Acl(acl)) where (isOwn(claim) || IsInPrefix(acl)) && !isOfOthers(claim) select acl],
-            [.. _state.Users.Keys.Where(user => Owns(On(Subject.User(user))))]);
-    }
-
     /// <summary>The changes of the cluster-wide settings that give the owners these claims. Null deletes a key.</summary>
-    public Dictionary<string, string?> ChangesFor(IEnumerable<(string Owner, IEnumerable<ulong> Claims)> owners)
+    public Dictionary<string, string?> ChangesFor(IEnumerable<(string Owner, HashSet<ulong> Claims)> owners)
     {
         Dictionary<string, string?> changes = [];
         foreach (var (owner, claims) in owners)
         {
-            string prefix = $"{KeyPrefix}{owner}.";
-            string[] keys = [.. claims.Distinct().Order().Chunk(HashesPerKey).Select(some => prefix + Encode(some))];
-            string[] stored = [.. _state.Settings.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal) && key.LastIndexOf('.') < prefix.Length)];
-            foreach (string key in keys.Except(stored).Concat(stored.Except(keys)))
+            if (claims.SetEquals(ByOwner.GetValueOrDefault(owner, [])))
             {
-                changes[key] = keys.Contains(key) ? "true" : null;
+                continue;
+            }
+
+            string prefix = $"{KeyPrefix}{Uri.EscapeDataString(owner)}.";
+            string[] keys = [.. claims.Order().Chunk(HashesPerKey).Select(some => prefix + Encode(some))];
+            foreach (string key in keys.Except(_keysByOwner[owner]))
+            {
+                changes[key] = "true";
+            }
+
+            foreach (string key in _keysByOwner[owner].Except(keys))
+            {
+                changes[key] = null;
             }
         }
 
         return changes;
+    }
+
+    private static string OwnerOf(string key)
+    {
+        int dot = key.LastIndexOf('.');
+        if (dot < KeyPrefix.Length || !Base64Url.IsValid(key.AsSpan(dot + 1), out int length) || length % sizeof(ulong) != 0)
+        {
+            throw new OperationException($"The cluster-wide setting {key} is damaged. Delete that setting.");
+        }
+
+        return Uri.UnescapeDataString(key[KeyPrefix.Length..dot]);
+    }
+
+    private static ulong[] Decode(string key)
+    {
+        byte[] bytes = Base64Url.DecodeFromChars(key.AsSpan(key.LastIndexOf('.') + 1));
+        ulong[] claims = new ulong[bytes.Length / sizeof(ulong)];
+        for (int index = 0; index < claims.Length; index++)
+        {
+            claims[index] = BinaryPrimitives.ReadUInt64BigEndian(bytes.AsSpan(index * sizeof(ulong)));
+        }
+
+        return claims;
     }
 
     private static string Encode(ulong[] claims)

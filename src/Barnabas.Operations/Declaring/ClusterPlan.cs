@@ -28,13 +28,7 @@ internal sealed class ClusterPlan
         WithdrawnAcls = [.. owned.Acls.Where(acl => !declared.Acls.Contains(acl))];
         foreach (var (name, user) in declared.Users)
         {
-            ScramMechanism[] present = state.MechanismsOf(name);
-            ScramMechanism[] wanted = user.MechanismsFor(present);
-            NewCredentials.AddRange(
-                from mechanism in wanted
-                where !present.Contains(mechanism) || (user.Password is not null && !hasPassword(name, mechanism))
-                select (name, mechanism, user));
-            WithdrawnCredentials.AddRange(present.Except(wanted).Select(mechanism => (name, mechanism)));
+            PlanCredentials(name, user, state, hasPassword);
         }
 
         WithdrawnCredentials.AddRange(
@@ -58,7 +52,7 @@ internal sealed class ClusterPlan
 
     public AclBinding[] WithdrawnAcls { get; }
 
-    public List<(string Name, ScramMechanism Mechanism, DeclaredUser User)> NewCredentials { get; } = [];
+    public List<NewCredential> NewCredentials { get; } = [];
 
     public List<(string Name, ScramMechanism Mechanism)> WithdrawnCredentials { get; } = [];
 
@@ -69,6 +63,41 @@ internal sealed class ClusterPlan
     public IEnumerable<KeyValuePair<string, Dictionary<string, string?>>> TopicSettings =>
         Settings.Changes.Where(static change => change.Key != SettingsPlan.Cluster);
 
-    public bool IsEmpty => Settings.Changes.Count + Quotas.Changes.Count + NewTopics.Length + GrownTopics.Length + DeletedTopics.Length
-        + NewAcls.Length + WithdrawnAcls.Length + NewCredentials.Count + WithdrawnCredentials.Count == 0;
+    /// <summary>Whether ACLs or users change.</summary>
+    public bool ChangesAccess => NewAcls.Length + WithdrawnAcls.Length + NewCredentials.Count + WithdrawnCredentials.Count > 0;
+
+    /// <summary>Whether rules or quotas change.</summary>
+    public bool ChangesClusterSettings => Settings.Changes.ContainsKey(SettingsPlan.Cluster) || Quotas.Changes.Count > 0;
+
+    public bool ChangesOnlyTopics => !ChangesAccess && !ChangesClusterSettings;
+
+    public bool IsEmpty => ChangesOnlyTopics && Settings.Changes.Count + NewTopics.Length + GrownTopics.Length + DeletedTopics.Length == 0;
+
+    private void PlanCredentials(string name, DeclaredUser user, ClusterState state, Func<string, ScramMechanism, bool> hasPassword)
+    {
+        ScramCredential[] present = state.Users.GetValueOrDefault(name, []);
+        int mostIterations = present.Select(static one => one.Iterations).DefaultIfEmpty(DeclaredUser.MinIterations).Max();
+        ScramMechanism[] wanted = user.MechanismsFor(state.MechanismsOf(name));
+        foreach (ScramMechanism mechanism in wanted)
+        {
+            ScramCredential? stored = Array.Find(present, one => one.Mechanism == mechanism);
+            if (stored is null || !IsAsDeclared(stored))
+            {
+                NewCredentials.Add(new NewCredential(name, mechanism, user, user.Iterations ?? stored?.Iterations ?? mostIterations));
+            }
+        }
+
+        WithdrawnCredentials.AddRange(state.MechanismsOf(name).Except(wanted).Select(mechanism => (name, mechanism)));
+
+        bool IsAsDeclared(ScramCredential stored)
+        {
+            // An export has no passwords, and only the highest of a user's iterations.
+            int iterations = user.HasPassword ? stored.Iterations : mostIterations;
+            bool hasIterations = user.Iterations is null || user.Iterations == iterations;
+            return hasIterations && (user.Password is null || hasPassword(name, stored.Mechanism));
+        }
+    }
 }
+
+/// <summary>A credential that is added or replaced.</summary>
+internal sealed record NewCredential(string Name, ScramMechanism Mechanism, DeclaredUser User, int Iterations);

@@ -2,7 +2,9 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Client.Errors;
+using Barnabas.Metadata.Balancing;
 using Barnabas.Metadata.Rules;
+using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using MetadataImage = Barnabas.Metadata.Images.MetadataImage;
 
@@ -11,9 +13,17 @@ namespace Barnabas.Operations.Declaring;
 /// <summary>What a cluster has of the things that can be declared. Not changed once read.</summary>
 internal sealed record ClusterState
 {
-    private const int TopicsPerRequest = 500;
-
+    /// <summary>The topics that were asked for and exist.</summary>
     public Dictionary<string, TopicShape> Topics { get; init; } = [];
+
+    /// <summary>The names of all topics that the caller may describe.</summary>
+    public string[] TopicNames { get; init; } = [];
+
+    /// <summary>The topics that were asked for, but that the caller may not describe. They may or may not exist.</summary>
+    public HashSet<string> HiddenTopics { get; init; } = [];
+
+    /// <summary>For topics that may be moving, the numbers of replicas that they can end with.</summary>
+    public Dictionary<string, int[]> ReplicasAfterMoves { get; init; } = [];
 
     /// <summary>The cluster-wide settings. A value that the cluster hides is empty.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
@@ -36,24 +46,30 @@ internal sealed record ClusterState
             static entity => QuotaPlan.AsText(entity.Value)),
     };
 
-    /// <summary>Reads the topics that <paramref name="includes"/> selects, and everything else.</summary>
+    /// <summary>Whether a topic's setting is the mark of a running copy or reassignment, which the cluster sets and removes.</summary>
+    public static bool IsManaged(string key) => key is MirrorSetting.Key or Throttles.LeaderReplicas or Throttles.FollowerReplicas;
+
+    /// <summary>Reads the topics that <paramref name="choose"/> returns for the names of all, and everything else.</summary>
     /// <exception cref="KafkaException">A part cannot be read. A plan without that part would be wrong.</exception>
-    public static async Task<ClusterState> ReadAsync(IAdminClient admin, Func<string, bool> includes, CancellationToken cancellation)
+    public static async Task<ClusterState> ReadAsync(
+        IAdminClient admin, Func<string[], IEnumerable<string>> choose, CancellationToken cancellation)
     {
         var cluster = ConfigResource.AllBrokers;
-        var settings = (await admin.DescribeConfigsAsync([cluster], null, cancellation).ConfigureAwait(false))[cluster].Value;
-        var quotas = await admin.DescribeClientQuotasAsync(new QuotaFilter(), null, cancellation).ConfigureAwait(false);
-        var users = await admin.DescribeUserScramCredentialsAsync(null, null, cancellation).ConfigureAwait(false);
-        var listed = await admin.ListTopicsAsync(null, cancellation).ConfigureAwait(false);
-        var topics = await Task.WhenAll(listed.Select(static topic => topic.Name).Where(includes).Chunk(TopicsPerRequest)
-            .Select(names => ReadTopicsAsync(admin, names, cancellation))).ConfigureAwait(false);
-        return new ClusterState
+        var settings = admin.DescribeConfigsAsync([cluster], null, cancellation);
+        var quotas = admin.DescribeClientQuotasAsync(new QuotaFilter(), null, cancellation);
+        var users = admin.DescribeUserScramCredentialsAsync(null, null, cancellation);
+        var acls = ReadAclsAsync(admin, cancellation);
+        var topics = new TopicReading(admin, cancellation).ReadAsync(choose);
+        await Task.WhenAll(settings, quotas, users, acls, topics).ConfigureAwait(false);
+        return (await topics.ConfigureAwait(false)) with
         {
-            Topics = topics.SelectMany(static some => some).ToDictionary(static topic => topic.Name),
-            Settings = settings.Entries.ToDictionary(static entry => entry.Key, static entry => entry.Value.Value ?? ""),
-            Quotas = quotas.ToDictionary(static one => QuotaPlan.SubjectOf(one.Key.Parts()), static one => QuotaPlan.AsText(one.Value)),
-            Users = users.EnsureSuccess().ToDictionary(static user => user.Key, static user => user.Value.ToArray()),
-            Acls = await ReadAclsAsync(admin, cancellation).ConfigureAwait(false),
+            Settings = (await settings.ConfigureAwait(false))[cluster].Value.Entries
+                .ToDictionary(static entry => entry.Key, static entry => entry.Value.Value ?? ""),
+            Quotas = (await quotas.ConfigureAwait(false))
+                .ToDictionary(static one => QuotaPlan.SubjectOf(one.Key.Parts()), static one => QuotaPlan.AsText(one.Value)),
+            Users = (await users.ConfigureAwait(false)).EnsureSuccess()
+                .ToDictionary(static user => user.Key, static user => user.Value.ToArray()),
+            Acls = await acls.ConfigureAwait(false),
         };
     }
 
@@ -73,27 +89,8 @@ internal sealed record ClusterState
     public IReadOnlyDictionary<string, string>? SettingsOf(string subject) =>
         subject == SettingsPlan.Cluster ? Settings : Topics.GetValueOrDefault(subject)?.Settings;
 
-    public ScramMechanism[] MechanismsOf(string user) => [.. Users.GetValueOrDefault(user, []).Select(static one => one.Mechanism).Order()];
+    /// <summary>Whether a topic can have this number of replicas once its partitions have moved.</summary>
+    public bool MayEndWith(string topic, int replicas) => ReplicasAfterMoves.GetValueOrDefault(topic, []).Contains(replicas);
 
-    private static async Task<TopicShape[]> ReadTopicsAsync(IAdminClient admin, string[] names, CancellationToken cancellation)
-    {
-        var topics = await admin.DescribeTopicsAsync(names, null, cancellation).ConfigureAwait(false);
-        var configs = await admin.DescribeConfigsAsync(names.Select(ConfigResource.Topic), null, cancellation).ConfigureAwait(false);
-        return
-        [
-            .. from name in names
-               let config = configs[ConfigResource.Topic(name)]
-               where (topics[name].Error ?? config.Error)?.Code != ErrorCode.UnknownTopicOrPartition
-               let partitions = topics[name].Value.Partitions
-               let own = config.Value.Entries.Values.Where(static entry => entry is { Source: ConfigSource.DynamicTopic, Value: not null })
-               select new TopicShape(
-                   name,
-                   partitions.Length,
-                   partitions.Min(static partition => partition.Replicas.Length),
-                   own.ToDictionary(static entry => entry.Name, static entry => entry.Value!))
-               {
-                   Defaults = key => config.Value.Find(key) is { Source: not ConfigSource.DynamicTopic } entry ? entry.Value : null,
-               },
-        ];
-    }
+    public ScramMechanism[] MechanismsOf(string user) => [.. Users.GetValueOrDefault(user, []).Select(static one => one.Mechanism).Order()];
 }

@@ -20,6 +20,9 @@ internal sealed class Declaration
     public HashSet<AclBinding> Acls { get; } = [];
 
     public Dictionary<string, DeclaredUser> Users { get; } = [];
+
+    /// <summary>Whether nothing is declared that needs a right on the cluster.</summary>
+    public bool HasOnlyTopics => Settings[SettingsPlan.Cluster].Count + Quotas.Count + Acls.Count + Users.Count == 0;
 }
 
 /// <summary>A SCRAM user. No record, because its text would show the password. Immutable.</summary>
@@ -34,6 +37,9 @@ internal sealed class DeclaredUser(string? password, ScramMechanism[]? mechanism
 
     /// <summary>Whether the file names a password that a dry run could not find.</summary>
     public bool IsPasswordUnknown { get; init; }
+
+    /// <summary>Whether the file names a password.</summary>
+    public bool HasPassword => password is not null || IsPasswordUnknown;
 
     public int? Iterations => iterations;
 

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Barnabas.Operations.Declaring;
 
-/// <summary>Finds out who the caller is, and which users already have their declared passwords. Thread-safe.</summary>
+/// <summary>Finds out which users already have their declared passwords. Thread-safe.</summary>
 /// <param name="admin">The caller's client.</param>
 /// <param name="options">That client's options, for trying a login on a cluster that does not answer the query.</param>
 /// <param name="cancellation">Ends the search.</param>
@@ -21,8 +21,19 @@ internal sealed class Logins(AdminClient admin, AdminOptions options, Cancellati
 {
     private const int UsersPerRequest = 100;
 
-    /// <summary>Null if the broker runs Apache Kafka or an earlier release.</summary>
-    public Task<LoginReply?> AskAboutCallerAsync() => AskAsync([]);
+    /// <summary>Asks any broker. Returns null if that broker runs Apache Kafka or an earlier release.</summary>
+    public static async Task<LoginReply?> AskAsync(AdminClient admin, LoginQuery.AskedCredential[] asked, CancellationToken cancellation)
+    {
+        var query = ExtensionField.Of(ExtensionTags.Logins, new LoginQuery { Credentials = [.. asked] });
+        await admin.Cluster.RequireBrokersAsync(cancellation).ConfigureAwait(false);
+        using var answer = await admin.Cluster.AskHedgedAsync<DescribeClusterResponse>(
+            ApiKey.DescribeCluster, _ => new DescribeClusterRequest { UnknownTaggedFields = [query] }, cancellation).ConfigureAwait(false);
+
+        // The salts must outlive the response's buffer.
+        LoginReply? reply = ExtensionField.Find<LoginReply>(ExtensionTags.Logins, answer.Response.UnknownTaggedFields);
+        reply?.Credentials.ForEach(static one => one.Salt = one.Salt.ToArray());
+        return reply;
+    }
 
     /// <summary>Returns the existing credentials whose password is not known to be the declared one.</summary>
     public async Task<HashSet<(string, ScramMechanism)>> FindChangedAsync(ClusterState state, Declaration declared)
@@ -53,28 +64,15 @@ internal sealed class Logins(AdminClient admin, AdminOptions options, Cancellati
     private async Task<bool[]?> CompareAsync(Credential[] credentials)
     {
         var asked = Array.ConvertAll(credentials, static one => new LoginQuery.AskedCredential { Name = one.User, Mechanism = (sbyte)one.Mechanism });
-        if (await AskAsync(asked).ConfigureAwait(false) is not { ErrorCode: ErrorCode.None } salts)
+        if (await AskAsync(admin, asked, cancellation).ConfigureAwait(false) is not { ErrorCode: ErrorCode.None } salts)
         {
             return null;
         }
 
         Parallel.For(0, asked.Length, index => asked[index].StoredKey = StoredKeyOf(credentials[index], salts.Credentials[index]));
-        return await AskAsync(asked).ConfigureAwait(false) is { ErrorCode: ErrorCode.None } reply
+        return await AskAsync(admin, asked, cancellation).ConfigureAwait(false) is { ErrorCode: ErrorCode.None } reply
             ? [.. reply.Credentials.Select(static one => one.Matches)]
             : null;
-    }
-
-    private async Task<LoginReply?> AskAsync(LoginQuery.AskedCredential[] asked)
-    {
-        var query = ExtensionField.Of(ExtensionTags.Logins, new LoginQuery { Credentials = [.. asked] });
-        await admin.Cluster.RequireBrokersAsync(cancellation).ConfigureAwait(false);
-        using var answer = await admin.Cluster.AskHedgedAsync<DescribeClusterResponse>(
-            ApiKey.DescribeCluster, _ => new DescribeClusterRequest { UnknownTaggedFields = [query] }, cancellation).ConfigureAwait(false);
-
-        // The salts must outlive the response's buffer.
-        LoginReply? reply = ExtensionField.Find<LoginReply>(ExtensionTags.Logins, answer.Response.UnknownTaggedFields);
-        reply?.Credentials.ForEach(static one => one.Salt = one.Salt.ToArray());
-        return reply;
     }
 
     private async Task<bool> LogsInAsync(Credential credential)

@@ -76,7 +76,7 @@ internal sealed class PlanSteps(IAdminClient admin, ClusterPlan plan, Action<Sub
         static (_, acl) => Subject.Acl(acl));
 
     public Task<bool> SetPasswordsAsync() => AlterUsersAsync(plan.NewCredentials.Select(static one =>
-        ScramAlteration.Upsert(one.Name, one.Mechanism, one.User.Password ?? RandomNumberGenerator.GetHexString(64), one.User.Iterations ?? DeclaredUser.MinIterations)));
+        ScramAlteration.Upsert(one.Name, one.Mechanism, one.User.Password ?? RandomNumberGenerator.GetHexString(64), one.Iterations)));
 
     public Task<bool> WithdrawUsersAsync() =>
         AlterUsersAsync(plan.WithdrawnCredentials.Select(static one => ScramAlteration.Delete(one.Name, one.Mechanism)));

@@ -1,4 +1,5 @@
 using Barnabas.Client.Administration.Security;
+using Barnabas.Client.Administration.Topics;
 using Barnabas.Metadata.Rules;
 
 namespace Barnabas.Operations.Declaring;
@@ -6,7 +7,7 @@ namespace Barnabas.Operations.Declaring;
 /// <summary>One thing that can be declared. <see cref="Claims"/> stores hashes of these texts, so never reword them. Immutable.</summary>
 internal readonly record struct Subject(string Kind, string Name)
 {
-    public const string TopicKind = "topic", AclKind = "ACL", TeamKind = "team";
+    public const string TopicKind = "topic", AclKind = "ACL", TeamKind = "team", UserKind = "user";
 
     public static Subject Topic(string name) => new(TopicKind, name);
 
@@ -16,7 +17,10 @@ internal readonly record struct Subject(string Kind, string Name)
 
     public static Subject Team(string name) => new(TeamKind, name);
 
-    public static Subject User(string name) => new("user", name);
+    public static Subject User(string name) => new(UserKind, name);
+
+    /// <summary>The key under which a file claims a topic's partitions and replicas, which tells an edit from a change by hand.</summary>
+    public static string ShapeKeyOf(NewTopic topic) => $"shape {topic.Partitions} {topic.ReplicationFactor}";
 
     public static Subject Acl(AclBinding acl) => new(
         AclKind,

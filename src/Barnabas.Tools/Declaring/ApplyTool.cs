@@ -1,16 +1,10 @@
 using System.CommandLine;
 using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Configs;
-using Barnabas.Client.Errors;
 using Barnabas.Operations.Declaring;
-using Barnabas.Operations.Settings;
-using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Diagnostics;
-using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
-using Barnabas.Tools.Topics;
 
 namespace Barnabas.Tools.Declaring;
 
@@ -18,17 +12,15 @@ namespace Barnabas.Tools.Declaring;
 internal sealed class ApplyTool : Tool
 {
     private const int Differs = 2;
-    private const int MaxMistakes = 20;
-
-    private static readonly TimeSpan ReadBackoff = TimeSpan.FromMilliseconds(200), ReadTimeout = TimeSpan.FromSeconds(30);
+    private const string Unchanged = "Nothing was changed.";
 
     internal override string Name => "apply";
 
     internal override string Summary => "Gives a cluster the teams, users, topics, rules, ACLs and quotas of YAML files. Shows the plan, and asks.";
 
-    internal override string[] Examples => ["kafka.yaml", "checkout.yaml catalog.yaml --dry-run --output json"];
+    internal override string[] Examples => ["kafka.yaml", "teams --dry-run --output json", "- --owner checkout --yes"];
 
-    internal override IEnumerable<Option> Options => [DryRun, Confirmation.Yes, AllowLoss, AllowShrinking, .. Connection.All];
+    internal override IEnumerable<Option> Options => [DryRun, Confirmation.Yes, Owner, AllowLoss, AllowShrinking, .. Connection.All];
 
     internal override IEnumerable<Argument> Arguments => [Files];
 
@@ -36,57 +28,53 @@ internal sealed class ApplyTool : Tool
 
     private Confirmation Confirmation => field ??= new Confirmation(Connection);
 
-    private Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Only shows the plan. Exits with 0 if nothing differs, and with 2 if something does.");
+    private Option<bool> DryRun { get; } =
+        Flags.Switch("--dry-run", "Only shows the plan, and needs no passwords. Exits with 0 if nothing differs, and with 2 if something does.");
 
-    private Option<bool> AllowLoss { get; } =
-        Flags.Switch("--allow-data-loss", "Allows deleting a topic, keeping less, another cleanup policy, and more partitions for a topic with records.");
+    private Option<string?> Owner { get; } =
+        Flags.Text("--owner", "name", "The name under which the cluster records standard input, or the only file or folder.");
 
-    private Option<bool> AllowShrinking { get; } = Flags.Switch("--allow-mass-removal", "Allows a file to take back most of what it has declared.");
+    private Option<bool> AllowLoss { get; } = Flags.Switch(
+        "--allow-data-loss",
+        "Allows deleting a topic, replacing a deleted one, keeping less, another cleanup policy, and more partitions for a topic with records.");
 
-    private Argument<string[]> Files { get; } = new("files") { Description = "The YAML files.", Arity = ArgumentArity.OneOrMore };
+    private Option<bool> AllowShrinking { get; } =
+        Flags.Switch(MassRemoval.Flag, "Allows a file or a folder to take back most of what it has declared.");
 
-    internal override string RightsOf(Invocation run) => "Alter and AlterConfigs on the cluster, and All on the files' topics";
+    private Argument<string[]> Files { get; } = new("files")
+    {
+        Description = "YAML files, folders of them, or - for standard input.",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    internal override string RightsOf(Invocation run) => run.Has(DryRun) ? ApplyRights.ToPlan : ApplyRights.ToApply;
 
     internal override async Task<int> RunAsync(Invocation run)
     {
-        var files = new ClusterFiles(run.Get(Files).Select(ClusterSource.OfFile));
+        ClusterFiles files = ReadFiles(run);
         AdminOptions options = await Connection.AdminOptionsAsync(run.Parsed, run.Context, run.Cancellation).ConfigureAwait(false);
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
-        var logins = new Logins(admin, options, run.Cancellation);
-        ClusterState state = await ReadAsync(run, admin, files).ConfigureAwait(false);
-        var changed = await logins.FindChangedAsync(state, files.Declaration).ConfigureAwait(false);
-        var planned = new FilePlan(files, state, (user, mechanism) => !changed.Contains((user, mechanism)));
-        List<PlannedChange> changes = planned.Changes();
-
-        var caller = await logins.AskAboutCallerAsync().ConfigureAwait(false);
-        string? login = ClusterLogin.Find(Connection.PropertiesOf(run.Parsed), "username") is { } name ? $"User:{name}" : null;
-        var check = new PlanCheck(run, admin, files, planned);
-        await check.RunAsync(changes, caller?.Principal ?? login, caller?.IsSuperUser).ConfigureAwait(false);
-        Stop(check.Mistakes, "Nothing was changed.");
+        Caller caller = await AskAboutCallerAsync(run, admin).ConfigureAwait(false);
+        ClusterState state = await ReadClusterAsync(run, admin, files.Declaration, caller).ConfigureAwait(false);
+        var changed = await new Logins(admin, options, run.Cancellation).FindChangedAsync(state, files.Declaration).ConfigureAwait(false);
+        var planned = new FilePlan(files, run.Get(Owner), state, caller, (user, mechanism) => !changed.Contains((user, mechanism)));
+        List<PlannedChange> changes = new PlanLines(planned).ToList();
+        var check = new PlanCheck(run, admin, planned, run.Has(DryRun));
+        await check.RunAsync(changes).ConfigureAwait(false);
 
         Show(run, changes, check.Losses.ToLookup(static loss => loss.Topic, static loss => loss.Cost));
         await run.Results.FlushAsync(run.Cancellation).ConfigureAwait(false);
-        run.Context.Error.WriteLines(planned.Kept().Concat(planned.Unrecorded()));
-        List<string> obstacles =
-        [
-            .. from loss in run.Has(AllowLoss) ? [] : check.Losses
-               select files.About(loss.Topic, $"It {loss.Cost}. If that is meant, add {AllowLoss.Name}."),
-            .. from file in run.Has(AllowShrinking) ? [] : planned.Shrunken()
-               select $"{file.Path} takes back {file.Dropped} of the {file.Owned} teams, rights, users, quotas and rules of the owner {file.Owner}. Is the "
-                   + $"file cut off? If another file has that name too, add a line 'owner: NAME'. If the removal is meant, add {AllowShrinking.Name}.",
-        ];
-        if (!run.Has(AllowShrinking) && planned.CountForeignAcls() is > FilePlan.Few and var foreign)
-        {
-            obstacles.Add($"The plan removes {foreign} ACLs that were added by hand within the teams' prefixes. Declare them, or add {AllowShrinking.Name}.");
-        }
-
+        new PlanNotes(planned).ToList().ForEach(run.Context.Error.WriteLine);
+        check.Notes.ForEach(run.Context.Error.WriteLine);
+        List<string> obstacles = FindObstacles(run, planned, check);
         if (run.Has(DryRun))
         {
-            run.Context.Error.WriteLines(obstacles);
+            obstacles.ForEach(run.Context.Error.WriteLine);
+            PlanRun.Stop(check.Mistakes, Unchanged);
             return changes.Count == 0 ? 0 : Differs;
         }
 
-        Stop(obstacles, "Nothing was changed.");
+        PlanRun.Stop([.. check.Mistakes, .. obstacles], Unchanged);
         if (changes.Count > 0)
         {
             await Confirmation.RequireAsync(run, $"makes {Wording.Count(changes.Count, "change")}").ConfigureAwait(false);
@@ -94,23 +82,36 @@ internal sealed class ApplyTool : Tool
 
         if (changes.Count > 0 || planned.ClaimsAfter().Count > 0)
         {
-            await ApplyAsync(run, admin, files, planned).ConfigureAwait(false);
+            await new PlanRun(run, admin, planned, PlanAgainAsync).RunAsync().ConfigureAwait(false);
         }
 
-        run.Report("The cluster", changes.Count == 0 ? "is as declared" : $"is as declared, after {Wording.Count(changes.Count, "change")}");
+        run.Report(
+            ApplyRights.MayRead(caller) ? "The cluster" : "Each of the topics",
+            changes.Count == 0 ? "is as declared" : $"is as declared, after {Wording.Count(changes.Count, "change")}");
         return 0;
+
+        async Task<FilePlan> PlanAgainAsync()
+        {
+            ClusterState now = await ReadClusterAsync(run, admin, files.Declaration, caller).ConfigureAwait(false);
+            return new FilePlan(files, run.Get(Owner), now, caller, static (_, _) => true);
+        }
     }
 
-    private static Task<ClusterState> ReadAsync(Invocation run, AdminClient admin, ClusterFiles files) => ClusterState.ReadAsync(
-        admin, topic => files.Declaration.Topics.ContainsKey(topic) || files.Declaration.DeletedTopics.Contains(topic), run.Cancellation);
-
-    private static void Stop(List<string> reasons, string outcome)
+    private static Task<ClusterState> ReadClusterAsync(Invocation run, AdminClient admin, Declaration declared, Caller caller)
     {
-        if (reasons.Count > 0)
+        string[] topics = [.. declared.Topics.Keys, .. declared.DeletedTopics];
+        if (ApplyRights.MayRead(caller))
         {
-            string more = reasons.Count > MaxMistakes ? $"There are {reasons.Count - MaxMistakes} more. " : "";
-            throw new ToolException([.. reasons.Take(MaxMistakes), more + outcome]);
+            return ClusterState.ReadAsync(admin, _ => topics, run.Cancellation);
         }
+
+        if (!declared.HasOnlyTopics || topics.Length == 0)
+        {
+            throw new ToolException($"{caller.Principal ?? "The caller"} can apply only files that have nothing but topics. Other files need "
+                + "Describe and DescribeConfigs on the cluster for a dry run, and Alter and AlterConfigs on the cluster for a change.");
+        }
+
+        return new TopicReading(admin, run.Cancellation).ReadAsync(_ => topics);
     }
 
     private static void Show(Invocation run, List<PlannedChange> changes, ILookup<Subject, string> losses)
@@ -130,94 +131,46 @@ internal sealed class ApplyTool : Tool
         run.Results.Show(listing, isWide: true);
     }
 
-    private static Task RecordAsync(Invocation run, AdminClient admin, Dictionary<string, string?> claims) =>
-        claims.Count == 0 ? Task.CompletedTask : new SettingsChange(ConfigResource.AllBrokers, claims).ApplyAsync(admin, run.Cancellation);
-
-    /// <summary>A broker may learn of a change after the controller has responded.</summary>
-    private static async Task<FilePlan> AwaitShownAsync(Invocation run, Func<Task<FilePlan>> plan, Func<FilePlan, bool> isShown)
+    private ClusterFiles ReadFiles(Invocation run)
     {
-        long began = run.Context.Time.GetTimestamp();
-        FilePlan next;
-        while (!isShown(next = await plan().ConfigureAwait(false)))
+        string[] paths = run.Get(Files);
+        string? owner = run.Get(Owner);
+        if (owner is not null && (paths.Length > 1 || !OwnerNames.IsValid(owner)))
         {
-            if (run.Context.Time.GetElapsedTime(began) > ReadTimeout)
-            {
-                throw new ToolException(
-                [
-                    .. next.Changes().Take(MaxMistakes).Select(static change => $"{change.Subject} still differs."),
-                    "The cluster has accepted all changes, but differs from the files. Somebody else may have changed it meanwhile. "
-                    + "Run the command again.",
-                ]);
-            }
-
-            await Task.Delay(ReadBackoff, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+            throw new UsageException($"{Owner.Name} takes a name such as checkout or teams/checkout, for exactly one file, folder or -.");
         }
 
-        return next;
+        var sources = paths.SelectMany(path => ClusterSource.OfArgument(path, run.Context.Input));
+        var files = new ClusterFiles(sources, needsSecrets: !run.Has(DryRun));
+        files.Files.ForEach(file => OwnerNames.Check(file, owner));
+        return files;
     }
 
-    private async Task ApplyAsync(Invocation run, AdminClient admin, ClusterFiles files, FilePlan planned)
+    private async Task<Caller> AskAboutCallerAsync(Invocation run, AdminClient admin)
     {
-        List<string> made = [];
-        List<string> failures = [];
-        var steps = new PlanSteps(admin, planned.Plan, Note, run.Cancellation);
-
-        // Rules may have to allow the topics. A new user never has what a new ACL denies, and nothing is revoked before all is granted.
-        Func<Task<bool>>[] order =
-        [
-            steps.ChangeRulesAsync, steps.ChangeTopicSettingsAsync, steps.CreateTopicsAsync, steps.GrowTopicsAsync, steps.AddAclsAsync,
-            steps.ChangeQuotasAsync, steps.SetPasswordsAsync, DeleteTopicsAsync, steps.WithdrawUsersAsync, steps.WithdrawAclsAsync,
-        ];
-        Dictionary<string, string?> claims = planned.ClaimsDuring();
-        bool isWhole = false;
-        try
+        Caller caller = await Caller.AskAsync(admin, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        if (caller.Principal is null && ClusterLogin.Find(Connection.PropertiesOf(run.Parsed), "username") is { } name)
         {
-            await RecordAsync(run, admin, claims).ConfigureAwait(false);
-            foreach (Func<Task<bool>> step in order)
-            {
-                await step().ConfigureAwait(false);
-                Stop(failures, "The run has stopped here. The next run continues it.");
-            }
-
-            isWhole = true;
-        }
-        finally
-        {
-            run.Context.Error.WriteLines(isWhole ? [] : made);
+            return caller with { Principal = $"User:{name}" };
         }
 
-        FilePlan shown = await AwaitShownAsync(run, PlanAsync, next => next.Plan.IsEmpty && next.Shows(claims)).ConfigureAwait(false);
-        if (shown.ClaimsAfter() is { Count: > 0 } released)
+        return caller;
+    }
+
+    /// <summary>What stops a run, although the files have no mistake.</summary>
+    private List<string> FindObstacles(Invocation run, FilePlan planned, PlanCheck check)
+    {
+        List<string> obstacles = [.. check.Drift];
+        if (!run.Has(AllowLoss))
         {
-            await RecordAsync(run, admin, released).ConfigureAwait(false);
-            await AwaitShownAsync(run, PlanAsync, next => next.Shows(released)).ConfigureAwait(false);
+            obstacles.AddRange(check.Losses.Select(loss => planned.Files.About(loss.Topic, $"It {loss.Cost}. If that is meant, add {AllowLoss.Name}.")));
         }
 
-        async Task<FilePlan> PlanAsync() => new(files, await ReadAsync(run, admin, files).ConfigureAwait(false), static (_, _) => true);
-
-        void Note(Subject subject, KafkaException? failure)
+        if (!run.Has(AllowShrinking))
         {
-            // After a failover, a request that is sent again finds its own result. The final reading shows whether that is so.
-            if (failure?.Code is null or ErrorCode.TopicAlreadyExists or ErrorCode.ResourceNotFound)
-            {
-                made.Add($"Done: {subject.Kind} {subject.Name}");
-                return;
-            }
-
-            failures.Add(files.About(subject, failure.Message));
+            obstacles.AddRange(new MassRemoval(planned).FindObstacles());
         }
 
-        async Task<bool> DeleteTopicsAsync()
-        {
-            foreach (string topic in planned.Plan.DeletedTopics)
-            {
-                LastPoint? point = await LastPoint.SaveAsync(admin, topic, run.Context.Time, run.Cancellation).ConfigureAwait(false);
-                var outcome = (await admin.DeleteTopicsAsync([topic], null, run.Cancellation).ConfigureAwait(false))[topic];
-                Note(Subject.Topic(topic), outcome.Error);
-                KnownTopic.Advise(run, outcome.IsSuccess ? point?.AdviceAfterDeletion(run.Parsed.Repeat(Connection.All)) : null);
-            }
-
-            return failures.Count == 0;
-        }
+        return obstacles;
     }
 }

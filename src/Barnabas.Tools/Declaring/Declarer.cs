@@ -15,6 +15,11 @@ internal sealed class Declarer(Declaration declaration, Action<Subject, string>?
     {
         onDeclared?.Invoke(Subject.Topic(topic.Name), "");
         declaration.Topics[topic.Name] = new NewTopic(topic.Name, topic.Partitions, topic.Replicas);
+        if (topic.Partitions is not null || topic.Replicas is not null)
+        {
+            onDeclared?.Invoke(Subject.Topic(topic.Name), Subject.ShapeKeyOf(declaration.Topics[topic.Name]));
+        }
+
         declaration.Settings[topic.Name] = topic.Settings();
         foreach (string key in declaration.Settings[topic.Name].Keys)
         {

@@ -6,7 +6,6 @@ using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Access;
 using Barnabas.Operations.Declaring;
-using Barnabas.Protocol.Copying;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Running;
 
@@ -39,7 +38,10 @@ internal sealed partial class ExportTool : Tool
     internal override async Task<int> RunAsync(Invocation run)
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
-        ClusterState state = await ClusterState.ReadAsync(admin, static topic => !ClusterFiles.IsInternal(topic), run.Cancellation).ConfigureAwait(false);
+        Caller caller = await Caller.AskAsync(admin, run.Context.Time, run.Cancellation).ConfigureAwait(false);
+        ClusterState state = await ClusterState.ReadAsync(
+            admin, static topics => topics.Where(static topic => !ClusterFiles.IsInternal(topic)), run.Cancellation).ConfigureAwait(false);
+        state = state with { Users = state.Users.ExceptBy(caller.NodeUsers.Keys, static user => user.Key).ToDictionary() };
         foreach (string line in LinesOf(state))
         {
             await run.Out.WriteLineAsync(run.Context.IsTerminal ? line : InAscii(line)).ConfigureAwait(false);
@@ -50,9 +52,6 @@ internal sealed partial class ExportTool : Tool
 
     /// <summary>Windows PowerShell garbles other characters when it redirects output. They stand only in quotes, where escapes apply.</summary>
     private static string InAscii(string line) => string.Concat(line.Select(static one => char.IsAscii(one) ? $"{one}" : $"\\u{(int)one:X4}"));
-
-    /// <summary>The marks of a running copy or reassignment.</summary>
-    private static bool IsOfThisCluster(string key) => key == MirrorSetting.Key || key.EndsWith(".throttled.replicas", StringComparison.Ordinal);
 
     private static IEnumerable<string> Section(string name, string empty, IEnumerable<string> entries) =>
         entries.Order(StringComparer.Ordinal).ToArray() is [_, ..] some ? [$"{name}:", .. some.Select(static entry => $"  {entry}")] : [$"{name}: {empty}"];
@@ -66,7 +65,7 @@ internal sealed partial class ExportTool : Tool
         ("name", Text(topic.Name)),
         ("partitions", $"{topic.Partitions}"),
         ("replicas", $"{topic.Replicas}"),
-        ("config", Settings(topic.Settings.Where(static pair => !IsOfThisCluster(pair.Key)))));
+        ("config", Settings(topic.Settings.Where(static pair => !ClusterState.IsManaged(pair.Key)))));
 
     private static string Quota(QuotaEntity entity, Dictionary<string, string> limits) => "- " + Map(
         ("user", Entity(entity.User)),

@@ -1,46 +1,16 @@
 using System.Text.Json.Nodes;
-using Barnabas.Client.Administration;
-using Barnabas.Client.Administration.Security;
 using Barnabas.Metadata.Images;
-using Barnabas.Network.Serving;
 using Barnabas.Testing;
 using Barnabas.Tools.Declaring;
 using Barnabas.Tools.Running;
 using Barnabas.Tools.Tests.Running;
-using Barnabas.Tools.Tests.Status;
 
 namespace Barnabas.Tools.Tests.Declaring;
 
 /// <summary>What a pipeline does with the files of a cluster.</summary>
 [Slow]
-public sealed class ApplyToolTests : IAsyncLifetime
+public sealed class ApplyToolTests : PipelineTests
 {
-    private const string Forced = "--yes --allow-data-loss --allow-mass-removal";
-
-    private readonly TemporaryDirectory _home = new();
-    private KafkaCluster _kafka = null!;
-
-    private MetadataImage Image => _kafka.Broker.Image;
-
-    private string Password => $"{{ password: '${{directory:{_home.Path}:password}}' }}";
-
-    public async ValueTask InitializeAsync()
-    {
-        _kafka = await KafkaCluster.StartAsync(new KafkaClusterOptions
-        {
-            SecurityProtocol = SecurityProtocol.SaslPlaintext,
-            Users = [new TestUser("ci").May(AclOperation.All, AclResourceType.Cluster, "kafka-cluster")],
-            Configuration = new Dictionary<string, string> { ["log.retention.ms"] = "604800000" },
-        });
-        await File.WriteAllTextAsync(_home.Combine("password"), "first-secret\n");
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await _kafka.DisposeAsync();
-        _home.Dispose();
-    }
-
     [Fact]
     public async Task A_second_run_changes_nothing_until_the_password_does()
     {
@@ -61,7 +31,7 @@ public sealed class ApplyToolTests : IAsyncLifetime
         Assert.Same(before.Scram, Image.Scram);
         Assert.Same(before.Configurations, Image.Configurations);
 
-        await File.WriteAllTextAsync(_home.Combine("password"), "second-secret");
+        await File.WriteAllTextAsync(Home.Combine("password"), "second-secret");
         Assert.StartsWith("change user shop", Assert.Single((await ApplyAsync(file)).Succeeded().Lines));
         (await ApplyAsync(file, "--dry-run")).Succeeded();
         (await ApplyAsync(await As(TestUser.Admin).RunAsync("export"), "--dry-run", "export")).Succeeded();
@@ -127,7 +97,7 @@ public sealed class ApplyToolTests : IAsyncLifetime
         const string Shop = "teams: { shop: { users: [shop], reads: [stock.levels] } }";
         (await ApplyAsync($"{Shop}\nusers: {{ shop: {Password} }}\nquotas: [{{ user: shop, config: {{ request_percentage: 5 }} }}]", owner: "shop")).Succeeded();
         await As(TestUser.Admin).RunAsync("acls --add --allow-principal User:guest --operation Read --topic stock.levels --topic other");
-        await _kafka.UntilAsync(async _ => (await AclsOfAsync("guest")).Length == 2, "the ACLs exist");
+        await Kafka.UntilAsync(async _ => (await AclsOfAsync("guest")).Length == 2, "the ACLs exist");
 
         (await ApplyAsync(Stock, owner: "stock")).Succeeded();
         Assert.Equal(["other"], await AclsOfAsync("guest"));
@@ -166,7 +136,7 @@ public sealed class ApplyToolTests : IAsyncLifetime
     public async Task A_new_team_removes_many_ACLs_that_were_added_by_hand_only_with_the_flag()
     {
         await As(TestUser.Admin).RunAsync("acls --add --allow-principal User:old --operation Read --operation Write --topic pay.a --topic pay.b --topic pay.c");
-        await _kafka.UntilAsync(async _ => (await AclsOfAsync("old")).Length == 6, "the ACLs exist");
+        await Kafka.UntilAsync(async _ => (await AclsOfAsync("old")).Length == 6, "the ACLs exist");
 
         Assert.Contains("added by hand", (await ApplyAsync("teams: { pay: { users: [pay] } }")).Failed().Error);
         (await ApplyAsync("teams: { pay: { users: [pay] } }", "--yes --allow-mass-removal")).Succeeded();
@@ -187,11 +157,11 @@ public sealed class ApplyToolTests : IAsyncLifetime
     public async Task A_run_succeeds_if_another_one_has_left_its_claims_since_the_plan()
     {
         const string Mine = "topics: [{ name: mine, config: { retention.ms: 1h } }]";
-        await File.WriteAllTextAsync(_home.Combine("kafka.yaml"), Mine);
+        await File.WriteAllTextAsync(Home.Combine("kafka.yaml"), Mine);
         using var keyboard = new HeldKeyboard();
         using var error = new StringWriter();
         var context = new ToolContext(keyboard, Stream.Null, error) { IsInputTerminal = true };
-        string arguments = $"{_home.Combine("kafka.yaml")} --bootstrap-server {_kafka.BootstrapServers} {LoginOf(TestUser.Admin)}";
+        string arguments = $"{Home.Combine("kafka.yaml")} --bootstrap-server {Kafka.BootstrapServers} {LoginOf(TestUser.Admin)}";
         Task<int> first = ToolRunner.RunAsync(new ApplyTool(), OurTool.Words(arguments), context, TestContext.Current.CancellationToken);
         await Task.WhenAny(first, keyboard.Asked.Task);
 
@@ -212,7 +182,7 @@ public sealed class ApplyToolTests : IAsyncLifetime
         {
             [Client.Administration.Configs.ConfigResource.AllBrokers] = new Dictionary<string, string>(),
         };
-        (await _kafka.Admin.AlterConfigsAsync(nothing)).EnsureSuccess();
+        (await Kafka.Admin.AlterConfigsAsync(nothing)).EnsureSuccess();
         Assert.DoesNotContain("no record", (await ApplyAsync(file)).Succeeded().Error);
 
         string record = Assert.Single(Image.Configurations.Of(ConfigResource.ClusterDefault).Keys);
@@ -220,36 +190,10 @@ public sealed class ApplyToolTests : IAsyncLifetime
         Assert.Contains("no record of", (await ApplyAsync(file)).Succeeded().Error);
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task After_any_plan_the_next_one_is_empty_also_if_runs_were_interrupted(int seed)
-    {
-        var random = new Random(seed);
-        for (int round = 1; round <= 12; round++)
-        {
-            using var stop = new CancellationTokenSource(random.Next(60));
-            await File.WriteAllTextAsync(_home.Combine("kafka.yaml"), RandomFile(random, round));
-            await OurTool.RunAsync("apply", OurTool.Words($"{_home.Combine("kafka.yaml")} {Forced} {LoginOf(TestUser.Admin)}"), stop: stop.Token);
-
-            // The controller may still be busy with the interrupted run's last request. A later change queues up behind that one.
-            await As(TestUser.Admin).RunAsync($"topics create barrier-{round}");
-            await Until.ReachedAsync("the broker has the barrier", () => Task.FromResult(Image.Topics.Find($"barrier-{round}") is not null));
-
-            string file = RandomFile(random, round);
-            (await ApplyAsync(file, Forced)).Succeeded();
-            Assert.Equal("Nothing to change.\n", (await ApplyAsync(file, "--dry-run")).Out);
-        }
-
-        (await ApplyAsync("topics: []", Forced)).Succeeded();
-        Assert.Equal(["User:ci"], (await _kafka.Admin.DescribeAclsAsync(new AclFilter())).Select(static acl => acl.Principal));
-        Assert.Empty(Image.ClientQuotas.Entities);
-    }
-
     [Fact]
     public async Task The_usage_names_who_wrote_and_what_each_prefix_stores()
     {
-        await _kafka.CreateTopicAsync("shop.orders", partitions: 3);
+        await Kafka.CreateTopicAsync("shop.orders", partitions: 3);
         await As(TestUser.Admin).RunAsync("produce shop.orders", new string('x', 5000));
 
         JsonNode usage = JsonNode.Parse(await As(TestUser.Admin).RunAsync("usage --output json"))![0]!;
@@ -259,39 +203,6 @@ public sealed class ApplyToolTests : IAsyncLifetime
         Assert.Equal(("admin", 3), ($"{user["user"]}", (int)prefix["partitions"]!));
         Assert.InRange((long)user["written"]!, 5000, 6000);
         Assert.InRange((long)prefix["stored"]!, 5000, 6000);
-    }
-
-    private string RandomFile(Random random, int round)
-    {
-        string[] settings = ["retention.ms: 1h", "cleanup.policy: 'compact, delete'", "preallocate: FALSE", "min.cleanable.dirty.ratio: 1e-1", "segment.bytes: 2MiB"];
-        return $$"""
-            teams: { {{Some(name => $"{name}: {{ users: [{name}], reads: [{Some(static other => $"{other}.*")}], quota: {{ consumer_byte_rate: {random.Next(1, 3)}MB }} }}")}} }
-            users: { {{Some(name => $"{name}: {(random.Next(2) == 0 ? Password : $"{{ mechanisms: [SCRAM-SHA-{256 << random.Next(2)}] }}")}")}} }
-            topics: [{{Some(name => $"{{ name: {name}.t, partitions: {1 + (round / 4)}, config: {{ {string.Join(", ", settings.Where(_ => random.Next(2) == 0))} }} }}")}}]
-            topicRules: { {{Some(name => $"{name}: prefix={name}. partitions=..{random.Next(4, 6)}")}} }
-            acls: [{{Some(name => $"{{ user: {name}, group: g{random.Next(2)}, operations: [Read], deny: {random.Next(2) == 0} }}")}}]
-            quotas: [{{Some(name => $"{{ user: '<default>', clientId: {name}, config: {{ request_percentage: {random.Next(1, 3)}.5 }} }}")}}]
-            """;
-
-        string Some(Func<string, string> entry) => string.Join(", ", "abc".Where(_ => random.Next(3) > 0).Select(name => entry($"{name}")));
-    }
-
-    private async Task<string[]> AclsOfAsync(string user) =>
-        [.. (await _kafka.Admin.DescribeAclsAsync(new AclFilter { Principal = $"User:{user}" })).Select(static acl => acl.ResourceName)];
-
-    private string LoginOf(string user)
-    {
-        string path = _home.Combine($"{user}.properties");
-        File.WriteAllLines(path, _kafka.ClientProperties(user).Select(static pair => $"{pair.Key}={pair.Value.Replace(@"\", @"\\").Replace("\n", @"\n")}"));
-        return $"--command-config {path}";
-    }
-
-    private OnCall As(string user) => new(_kafka.BootstrapServers, LoginOf(user));
-
-    private async Task<ToolResult> ApplyAsync(string text, string flags = "--yes", string owner = "kafka", string user = TestUser.Admin)
-    {
-        await File.WriteAllTextAsync(_home.Combine($"{owner}.yaml"), text);
-        return await As(user).TryAsync($"apply {_home.Combine($"{owner}.yaml")} {flags}");
     }
 
     /// <summary>Answers a question with yes, but only when the test allows it.</summary>

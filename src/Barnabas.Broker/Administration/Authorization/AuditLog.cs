@@ -24,7 +24,7 @@ internal static partial class AuditLog
         context.AuditName ?? context.ApiKey.ToString(),
         rule);
 
-    public static string Describe(Verdict verdict, bool isAllowed) => verdict.Rule is not { } acl
+    public static string Describe(AclVerdict verdict, bool isAllowed) => verdict.Rule is not { } acl
         ? isAllowed ? "DefaultAllow" : "DefaultDeny"
         : Shortened(
             $"MatchingAcl(acl=StandardAcl[resourceType={UpperCase((ResourceType)acl.ResourceType)}, resourceName={acl.ResourceName}, "

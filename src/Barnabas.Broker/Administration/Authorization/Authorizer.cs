@@ -33,8 +33,11 @@ internal sealed class Authorizer(AuthorizerSettings settings, Func<MetadataImage
             throw TooEarly(client);
         }
 
-        var verdict = isSuperUser ? default : new AclQuery(client.PrincipalText, client.Host, right, MatchesRanges(current!)).On(current!.Acls.Index, name);
-        bool isAllowed = isSuperUser || (verdict.HasAcls ? verdict.Rule?.PermissionType == Acl.Allow : settings.AllowsWithoutAcl);
+        var verdict = isSuperUser
+            ? default
+            : new AclQuery(client.PrincipalText, client.Host, right.Type, (sbyte)right.Operation, MatchesRanges(current!))
+                .On(current!.Acls.Index, name);
+        bool isAllowed = isSuperUser || verdict.Allows(settings.AllowsWithoutAcl);
         var level = isProbe ? LogLevel.Trace : isAllowed || ++context.RefusalCount > LoggedRefusals ? LogLevel.Debug : LogLevel.Information;
         if (audit.IsEnabled(level))
         {

@@ -45,6 +45,18 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
 
     private string[] Sections => [$"{name.ToLowerInvariant()}.KafkaServer", "KafkaServer"];
 
+    private bool LogsIn => _settings.Protocol.HasSasl && (IsOfControllers || _configuration.IsBroker);
+
+    private string LoginMechanismKey => IsOfControllers ? SaslMechanismControllerProtocol.Name : SaslMechanismInterBrokerProtocol.Name;
+
+    /// <summary>Returns the SCRAM users as which a node logs in to the controllers and to other brokers.</summary>
+    public static string[] ScramUsersOf(BrokerOptions options)
+    {
+        BrokerConfiguration node = options.Configuration;
+        var listeners = node.ControllerListenerNames.Take(1).Append(node.InterBrokerListenerName);
+        return [.. listeners.Select(listener => new ListenerSasl(options, listener).FindScramUser()).OfType<string>().Distinct()];
+    }
+
     public string JaasKey(string mechanism) =>
         ConfigTable.OfListener(name, $"{mechanism.ToLowerInvariant()}.{SaslJaasConfig}");
 
@@ -70,12 +82,12 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
     /// <exception cref="ConfigurationException">The settings are incomplete.</exception>
     public SaslLogin? CreateLogin()
     {
-        if (!_settings.Protocol.HasSasl || !(IsOfControllers || _configuration.IsBroker))
+        if (!LogsIn)
         {
             return null;
         }
 
-        string key = IsOfControllers ? SaslMechanismControllerProtocol.Name : SaslMechanismInterBrokerProtocol.Name;
+        string key = LoginMechanismKey;
         try
         {
             string mechanism = SaslMechanisms.Require(key, _settings.Text(key)!);
@@ -88,6 +100,20 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
         {
             // A single node has nobody to log in to.
             return _configuration.ExpectsOtherNodes ? throw new ConfigurationException(e.Message) : null;
+        }
+    }
+
+    private string? FindScramUser()
+    {
+        string? mechanism = LogsIn ? SaslMechanisms.Find(_settings.Text(LoginMechanismKey)!) : null;
+        try
+        {
+            return mechanism is SaslMechanisms.ScramSha256 or SaslMechanisms.ScramSha512 ? FindJaas(mechanism)?["username"] : null;
+        }
+        catch (SettingException) when (!_configuration.ExpectsOtherNodes)
+        {
+            // As in CreateLogin, a single node needs no login.
+            return null;
         }
     }
 }

@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using Barnabas.Broker.Authentication;
+using Barnabas.Broker.Authorization;
 using Barnabas.Broker.Parts;
 using Barnabas.Broker.Quotas;
 using Barnabas.Broker.Requests;
@@ -11,10 +13,10 @@ using Barnabas.Protocol.Wire;
 namespace Barnabas.Broker.Monitoring;
 
 /// <summary>Answers what <c>barnabas usage</c> and <c>barnabas apply</c> ask about users. Thread-safe.</summary>
-internal sealed class UsersPart(UserTraffic traffic, Func<MetadataImage> image) : NodePart
+internal sealed class UsersPart(NodeContext node, UserTraffic traffic, Func<MetadataImage> image) : NodePart
 {
     public override IEnumerable<TaggedQuery> QueriesFor(HandlerSite site) =>
-        site.IsOfController ? [] : [new Usage(traffic), new Logins(image)];
+        site.IsOfController ? [] : [new Usage(traffic), new Logins(node, image)];
 
     private static ValueTask<IResponse?> Respond(int tag, IMessage reply) =>
         new(new DescribeClusterResponse { UnknownTaggedFields = [ExtensionField.Of(tag, reply)] });
@@ -29,10 +31,13 @@ internal sealed class UsersPart(UserTraffic traffic, Func<MetadataImage> image) 
     }
 
     /// <summary>Confirms a password only to a caller who could also replace it, and reveals no stored key.</summary>
-    private sealed class Logins(Func<MetadataImage> image) : TaggedQuery(ExtensionTags.Logins)
+    private sealed class Logins(NodeContext node, Func<MetadataImage> image) : TaggedQuery(ExtensionTags.Logins)
     {
         /// <summary>The query's own fields are decoded outside the request's memory budget.</summary>
         private const int MaxQueryBytes = 64 * 1024;
+
+        private readonly AuthorizerSettings? _authorizer = AuthorizerSettings.Of(node.Options.Configuration);
+        private readonly string[] _nodeUsers = ListenerSasl.ScramUsersOf(node.Options);
 
         public override ValueTask<IResponse?> AnswerAsync(RequestContext context, DescribeClusterRequest request)
         {
@@ -40,7 +45,17 @@ internal sealed class UsersPart(UserTraffic traffic, Func<MetadataImage> image) 
             {
                 Principal = context.Connection.PrincipalText,
                 IsSuperUser = context.Authorizer?.IsSuperUser(context.Connection) != false,
+                Host = context.Connection.Host,
+                AllowsWithoutAcl = _authorizer?.AllowsWithoutAcl == true,
             };
+
+            // The file of a broker that is also the only controller does not say whether other brokers have joined.
+            bool hasPeers = node.Options.Configuration.ExpectsOtherNodes || image().Cluster.Brokers.Count > 1;
+            if (hasPeers && context.Has(Right.DescribeCluster))
+            {
+                reply.NodeUsers = [.. _nodeUsers.Select(Describe)];
+            }
+
             if (!context.Has(Right.AlterCluster))
             {
                 reply.ErrorCode = ErrorCode.ClusterAuthorizationFailed;
@@ -56,6 +71,9 @@ internal sealed class UsersPart(UserTraffic traffic, Func<MetadataImage> image) 
 
             return Respond(Tag, reply);
         }
+
+        private LoginReply.NodeUser Describe(string user) =>
+            new() { Name = user, IsSuperUser = _authorizer?.SuperUsers.Contains($"User:{user}") != false };
 
         private LoginReply.CheckedCredential Check(LoginQuery.AskedCredential asked) =>
             image().Scram.Credentials.TryGetValue((asked.Name, asked.Mechanism), out var stored)

@@ -26,6 +26,12 @@ internal sealed class LoginReply : IMessageType<LoginReply>
 
     public List<CheckedCredential> Credentials { get; set; } = [];
 
+    public string Host { get; set; } = "";
+
+    public bool AllowsWithoutAcl { get; set; }
+
+    public List<NodeUser> NodeUsers { get; set; } = [];
+
     public List<RawTaggedField>? UnknownTaggedFields { get; set; }
 
     public static LoginReply Decode(ReadOnlyMemory<byte> bytes, short version)
@@ -43,7 +49,25 @@ internal sealed class LoginReply : IMessageType<LoginReply>
         Principal = reader.ReadString(true, "Principal");
         IsSuperUser = reader.ReadBoolean();
         CheckedCredential.ReadList(ref reader, version, Credentials, reader.ReadArrayLength(true, 7, "Credentials"));
-        UnknownTaggedFields = reader.ReadTaggedFields();
+        for (uint left = reader.ReadUnsignedVarint(); left > 0; left--)
+        {
+            int tag = reader.ReadTag(out int end);
+            switch (tag)
+            {
+                case 0:
+                    Host = reader.ReadString(true, "Host");
+                    break;
+                case 1:
+                    AllowsWithoutAcl = reader.ReadBoolean();
+                    break;
+                case 2:
+                    NodeUsers = NodeUser.ReadList(ref reader, version, null, reader.ReadArrayLength(true, 3, "NodeUsers"))!;
+                    break;
+                default:
+                    (UnknownTaggedFields ??= []).Add(reader.ReadUnknownTag(tag, end));
+                    break;
+            }
+        }
     }
 
     public void Encode(MessageWriter writer, short version)
@@ -53,7 +77,37 @@ internal sealed class LoginReply : IMessageType<LoginReply>
         writer.WriteString(Principal, true, "Principal");
         writer.WriteBoolean(IsSuperUser);
         writer.WriteList(Credentials, version, true, false, "Credentials");
-        writer.WriteTaggedFields(UnknownTaggedFields);
+        int tags = UnknownTaggedFields?.Count ?? 0;
+        bool hasHost = Host != "";
+        tags += hasHost ? 1 : 0;
+        bool hasAllowsWithoutAcl = AllowsWithoutAcl;
+        tags += hasAllowsWithoutAcl ? 1 : 0;
+        bool hasNodeUsers = NodeUsers.Count != 0;
+        tags += hasNodeUsers ? 1 : 0;
+        writer.WriteUnsignedVarint((uint)tags);
+        int unknown = 0;
+        if (hasHost)
+        {
+            unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 0);
+            int start = writer.BeginTag(0);
+            writer.WriteString(Host, true, "Host");
+            writer.EndTag(start);
+        }
+        if (hasAllowsWithoutAcl)
+        {
+            unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 1);
+            int start = writer.BeginTag(1);
+            writer.WriteBoolean(AllowsWithoutAcl);
+            writer.EndTag(start);
+        }
+        if (hasNodeUsers)
+        {
+            unknown = writer.WriteUnknownTags(UnknownTaggedFields, unknown, 2);
+            int start = writer.BeginTag(2);
+            writer.WriteList(NodeUsers, version, true, false, "NodeUsers");
+            writer.EndTag(start);
+        }
+        writer.WriteUnknownTags(UnknownTaggedFields, unknown, int.MaxValue);
     }
 
     public sealed class CheckedCredential : IMessage
@@ -90,6 +144,52 @@ internal sealed class LoginReply : IMessageType<LoginReply>
         }
 
         internal static List<CheckedCredential>? ReadList(ref MessageReader reader, short version, List<CheckedCredential>? list, int count)
+        {
+            if (count < 0)
+            {
+                return null;
+            }
+
+            list = MessageReader.WithRoom(list, count);
+            for (; count > 0; count--)
+            {
+                list.Add(Read(ref reader, version));
+            }
+
+            return list;
+        }
+    }
+
+    public sealed class NodeUser : IMessage
+    {
+        public string Name { get; set; } = "";
+
+        public bool IsSuperUser { get; set; }
+
+        public List<RawTaggedField>? UnknownTaggedFields { get; set; }
+
+        public void Decode(ref MessageReader reader, short version)
+        {
+            Name = reader.ReadString(true, "Name");
+            IsSuperUser = reader.ReadBoolean();
+            UnknownTaggedFields = reader.ReadTaggedFields();
+        }
+
+        public void Encode(MessageWriter writer, short version)
+        {
+            writer.WriteString(Name, true, "Name");
+            writer.WriteBoolean(IsSuperUser);
+            writer.WriteTaggedFields(UnknownTaggedFields);
+        }
+
+        internal static NodeUser Read(ref MessageReader reader, short version)
+        {
+            NodeUser value = new();
+            value.Decode(ref reader, version);
+            return value;
+        }
+
+        internal static List<NodeUser>? ReadList(ref MessageReader reader, short version, List<NodeUser>? list, int count)
         {
             if (count < 0)
             {
