@@ -147,6 +147,28 @@ public sealed class DeadLetterScreenTests(ShopInBrowser shop)
     }
 
     [Fact]
+    public async Task A_long_repeat_continues_into_the_topic_that_was_typed()
+    {
+        await using var site = await Site.StartAsync();
+        await site.FillAsync(DeadLetters, 1, 10_002, static number => new ProducerRecord<string?, string>("", null, $"{number}"));
+        await site.Cluster.CreateTopicAsync("replay");
+        var tab = await shop.OpenAsync($"topic?topic={DeadLetters}", site);
+        await tab.PressAsync("Redrive");
+        await tab.FillAsync("Into the topic", "replay");
+        await tab.SelectAsync("Repeat those that were put back before");
+        await tab.PressAsync("Put back");
+        await tab.SeeAsync("Copied 10,000 records to replay. More remain.");
+        await tab.ConfirmAsync("Close");
+
+        await tab.PressAsync("Redrive");
+        await tab.SelectAsync("Repeat those that were put back before");
+        await tab.SeeAsync("This continues the repeat");
+        await tab.InspectAsync("redrive-continued");
+        await tab.PressAsync("Put back");
+        await tab.SeeAsync("Copied 2 records to replay.");
+    }
+
+    [Fact]
     public async Task Dead_letters_of_several_topics_are_not_mixed_unnoticed_and_long_names_fit_a_phone()
     {
         string[] sources = ["mail", new('m', 120)];

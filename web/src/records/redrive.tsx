@@ -3,6 +3,7 @@ import { Report, type Action } from "../page/actions";
 import { call, change, loaded, url, type Loaded } from "../page/api";
 import { Dialog, Field, type Values } from "../page/forms";
 import { Await, link, Notice } from "../page/layout";
+import { session } from "../page/session";
 import { amount, Table, text } from "../page/table";
 import { count, total, visible } from "../page/words";
 import { conditionsOf, describe, type Selection } from "./selection";
@@ -28,6 +29,9 @@ interface Preview {
     warnings: string[];
     kinds: Kind[];
 }
+
+/** By user and dead-letter topic. The rest of an unfinished redrive belongs where its first part went, not into the default topic. */
+const unfinishedTargets = new Map<string, string>();
 
 /** The selection as the node takes it. */
 function choiceOf({ query, records }: Selection) {
@@ -96,6 +100,7 @@ export function Redrive({ topic, selection, onCopied }: { topic: string; selecti
     const [preview, setPreview] = useState<Loaded<Preview>>({});
     // Outlasts each preview, so that the field stays and keeps what the user has typed.
     const [proposed, setProposed] = useState<string>();
+    const memo = JSON.stringify([session().user, topic]);
     const choice = { ...choiceOf(selection), again, startsOver: again && startsOver };
     useLayoutEffect(() => {
         const closed = new AbortController();
@@ -103,7 +108,7 @@ export function Redrive({ topic, selection, onCopied }: { topic: string; selecti
         loaded(call<Preview>("POST", url("redrive/preview", { topic }), choice, closed.signal)).then((news) => {
             if (closed.signal.aborted) return;
             setPreview(news);
-            if (news.data?.records) setProposed(news.data.target ?? "");
+            if (news.data?.records) setProposed((before) => before ?? unfinishedTargets.get(memo) ?? news.data!.target ?? "");
         });
         return () => closed.abort();
     }, [again, startsOver, failures]);
@@ -119,9 +124,11 @@ export function Redrive({ topic, selection, onCopied }: { topic: string; selecti
         const plan = preview.data!;
         const body = { target: values.target.trim(), ends: plan.ends, isCut: plan.isCut, choice };
         running.total = plan.records;
+        unfinishedTargets.set(memo, body.target);
         const path = url("redrive", { topic, ...running.watched() });
         const { records, isStopped } = await change<{ records: number; isStopped: boolean }>("POST", path, body).catch(previewAgain);
         const isUnfinished = plan.isCut || isStopped;
+        if (!isUnfinished) unfinishedTargets.delete(memo);
         if (!isUnfinished || !selection.isTicked) onCopied();
         const more = again ? "More remain. Redrive with Repeat continues with them." : "More are waiting.";
         const copied = (

@@ -3,6 +3,7 @@ import { call, change, loaded, url, type Loaded } from "../page/api";
 import { Dialog, Field, staysOpen, valuesOf, type Values } from "../page/forms";
 import { Lines, Notice, type Parent } from "../page/layout";
 import { href } from "../page/route";
+import { session } from "../page/session";
 import { visible } from "../page/words";
 import { meaningOf, worded } from "./policy";
 import { parseReferences, print, printReferences, types, type Schema } from "./schema";
@@ -23,6 +24,8 @@ interface Registered {
 /** What the user has typed in each subject's Check tab, which outlasts a look at the other tabs. */
 const drafts = new Map<string, Values>();
 addEventListener("newuser", () => drafts.clear());
+
+const draftKey = (subject: string) => JSON.stringify([session().user, subject]);
 
 function whyUnregistered({ version, latestVersion }: Registered) {
     const known = `Nothing was registered. The subject already has this schema${version ? ` as version ${version}` : ""}`;
@@ -50,7 +53,7 @@ const DraftFields = ({ from, typed, children }: Parent & { from?: Schema; typed?
 /** Starts from the draft of the Check tab, or else from the latest version. */
 export function Register({ subject, name, from }: { subject?: string; name?: string; from?: Schema }) {
     const [known, setKnown] = useState<Registered>();
-    const [typed] = useState(subject === undefined ? undefined : drafts.get(subject));
+    const [typed] = useState(subject === undefined ? undefined : drafts.get(draftKey(subject)));
     async function register(values: Values) {
         const query = { subject: subject ?? values.subject.trim() };
         const registered = await change<Registered>("POST", url("subject", query), draftOf(values));
@@ -58,7 +61,7 @@ export function Register({ subject, name, from }: { subject?: string; name?: str
             setKnown(registered);
             return staysOpen;
         }
-        drafts.delete(query.subject);
+        drafts.delete(draftKey(query.subject));
         location.hash = href("subject", query);
     }
     return (
@@ -96,7 +99,7 @@ export function Check({ subject, level, from }: { subject: string; level: string
     // A version that is registered meanwhile must not replace what the user has typed.
     const start = useRef(from),
         isTouched = useRef(false);
-    const [typed] = useState(drafts.get(subject));
+    const [typed] = useState(drafts.get(draftKey(subject)));
     if (from && !isTouched.current) start.current = from;
 
     const form = useRef<HTMLFormElement>(null);
@@ -105,7 +108,7 @@ export function Check({ subject, level, from }: { subject: string; level: string
     /** A verdict is only about the text that was sent. */
     function forget() {
         isTouched.current = true;
-        drafts.set(subject, valuesOf(form.current!));
+        drafts.set(draftKey(subject), valuesOf(form.current!));
         setResult({});
         return ++latest.current;
     }
