@@ -3,6 +3,7 @@ using Barnabas.Broker.Lifecycle;
 using Barnabas.Client.Errors;
 using Barnabas.Memory;
 using Barnabas.Operations;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.History;
 using Barnabas.Threading;

@@ -1,5 +1,5 @@
 using Barnabas.Metadata.Status;
-using Barnabas.WebConsole.Surveys;
+using Barnabas.Operations.Surveys;
 
 namespace Barnabas.WebConsole.Cluster;
 

@@ -1,11 +1,12 @@
 using Barnabas.Client.Administration;
+using Barnabas.Client.Clusters;
 using Barnabas.Metadata.Status;
 using Barnabas.Operations.Status;
+using Barnabas.Operations.Surveys;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.OwnMessages;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Cluster;
 
@@ -57,7 +58,7 @@ internal static class ClusterApi
             ["backup"] = status.HasBackup || !status.HasAllReports ? new Fields { ["ageMs"] = status.BackupAgeMs } : null,
             ["mirror"] = status.HasMirrors ? new Fields { ["ageMs"] = status.MirrorAgeMs } : null,
             ["lagging"] = groups.Where(static group => group is { Lag: > 0, IsBookmark: false })
-                .OrderByDescending(static group => group is { IsStuck: true, State: not "Empty" })
+                .OrderByDescending(static group => group is { IsStuck: true, State: not "Empty" } or { HasSilentMember: true })
                 .ThenByDescending(static group => group.Lag)
                 .Take(MaxLaggingGroups),
         };
@@ -91,7 +92,8 @@ internal static class ClusterApi
         var replicas = survey.Partitions.SelectMany(static partition => partition.Replicas).CountBy(static broker => broker).ToDictionary();
         var leaders = survey.Partitions.CountBy(static partition => partition.Leader).ToDictionary();
         var fenced = status.Fenced.ToDictionary(
-            static broker => broker.BrokerId, static broker => new BrokerFacts(broker.BrokerId, $"{broker.Host}:{broker.Port}", broker.Rack));
+            static broker => broker.BrokerId,
+            static broker => new BrokerFacts(new BrokerNode(broker.BrokerId, broker.Host, broker.Port, broker.Rack)));
         return
         [
             .. from id in status.Facts.Brokers.Keys.Order()

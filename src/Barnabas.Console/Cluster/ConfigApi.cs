@@ -6,9 +6,9 @@ using Barnabas.Metadata.Control.Configs;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Plans;
 using Barnabas.Operations.Settings;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Errors;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
 using ConfigTable = Barnabas.Broker.Configuration.ConfigTable;
 using ConfigUpdateMode = Barnabas.Broker.Configuration.ConfigUpdateMode;
 

@@ -1,10 +1,10 @@
 using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Operations.Status;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
 
 namespace Barnabas.WebConsole.Cluster;
 

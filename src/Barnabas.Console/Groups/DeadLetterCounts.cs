@@ -1,7 +1,6 @@
 using Barnabas.Client.Redriving;
+using Barnabas.Operations.Surveys;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Groups;
 

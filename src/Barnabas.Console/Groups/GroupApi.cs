@@ -6,12 +6,11 @@ using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Redriving;
 using Barnabas.Operations.Lag;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Groups;
 

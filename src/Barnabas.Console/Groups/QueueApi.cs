@@ -1,11 +1,10 @@
 using System.Net;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Groups;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Groups;
 

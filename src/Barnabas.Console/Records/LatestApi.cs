@@ -1,8 +1,7 @@
 using Barnabas.Operations.Decoding;
 using Barnabas.Operations.Filters;
+using Barnabas.Operations.Surveys;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
 

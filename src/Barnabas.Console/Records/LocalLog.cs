@@ -1,9 +1,9 @@
 using Barnabas.Broker;
 using Barnabas.Broker.Partitions;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
 

@@ -3,13 +3,12 @@ using Barnabas.Client.Administration.Calls;
 using Barnabas.Client.Consuming.Fetching;
 using Barnabas.Client.Errors;
 using Barnabas.Operations.Decoding;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Records;
 using Barnabas.Threading;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
 

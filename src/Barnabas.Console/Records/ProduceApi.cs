@@ -3,12 +3,12 @@ using Barnabas.Broker.Requests;
 using Barnabas.Client.Producing;
 using Barnabas.Client.Records;
 using Barnabas.Operations.Records;
+using Barnabas.Operations.Surveys;
 using Barnabas.Schemas.Languages;
 using Barnabas.Schemas.Remote;
 using Barnabas.Schemas.Wire;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
 

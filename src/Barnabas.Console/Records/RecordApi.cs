@@ -1,7 +1,7 @@
 using Barnabas.Operations.Decoding;
 using Barnabas.Operations.Filters;
+using Barnabas.Operations.Surveys;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
 

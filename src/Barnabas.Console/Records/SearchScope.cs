@@ -1,8 +1,7 @@
 using Barnabas.Operations.Records;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Diagnostics;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Records;
 

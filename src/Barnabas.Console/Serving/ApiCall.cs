@@ -7,11 +7,11 @@ using Barnabas.Client.Administration;
 using Barnabas.Memory;
 using Barnabas.Operations.Plans;
 using Barnabas.Operations.Status;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Configuration;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 

@@ -12,6 +12,7 @@ using Barnabas.Metadata.Status;
 using Barnabas.Operations.Offsets;
 using Barnabas.Operations.Plans;
 using Barnabas.Operations.Settings;
+using Barnabas.Operations.Surveys;
 using Barnabas.Operations.Usage;
 using Barnabas.Schemas.Languages;
 using Barnabas.WebConsole.Access;
@@ -87,6 +88,7 @@ internal sealed partial class ApiJson : JsonSerializerContext
         Converters =
         {
             new LongStringConverter(),
+            new TopicJson(),
             ByName<AclOperation>(),
             ByName<AclPatternType>(),
             ByName<AclPermission>(),

@@ -1,4 +1,5 @@
 using Barnabas.Broker;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Wire;
 
@@ -8,7 +9,7 @@ namespace Barnabas.WebConsole.Sessions;
 /// Queries the broker in this process without a connection, which takes half the time and stays off the threads that serve producers. The caller's identity is
 /// lost, so this is used only without login, authorizer and quotas. Thread-safe.
 /// </summary>
-internal sealed class OwnBroker(Func<KafkaBroker?> node, string listenerName)
+internal sealed class OwnBroker(Func<KafkaBroker?> node, string listenerName) : IOwnBroker
 {
     public bool Answers(ApiKey api) => api is ApiKey.Metadata or ApiKey.DescribeLogDirs or ApiKey.ListOffsets or ApiKey.ListGroups or ApiKey.OffsetFetch
         && node() is { IsStopping: false, Monitor.Configuration: { IsBroker: true } configuration, Image: var image }

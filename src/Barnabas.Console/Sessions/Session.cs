@@ -1,6 +1,7 @@
 using Barnabas.Client.Administration;
 using Barnabas.Client.Clusters;
 using Barnabas.Operations.Balancing;
+using Barnabas.Operations.Surveys;
 using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.SignIn;
 using Barnabas.WebConsole.Surveys;

@@ -7,6 +7,7 @@ using Barnabas.Client.Errors;
 using Barnabas.Client.Security;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Security;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Errors;
 using Barnabas.Schemas.Rest;
 using Barnabas.WebConsole.Serving;

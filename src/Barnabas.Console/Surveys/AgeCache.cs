@@ -2,8 +2,8 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Operations.Lag;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.History;
-using Barnabas.WebConsole.Sessions;
 
 namespace Barnabas.WebConsole.Surveys;
 
@@ -54,7 +54,7 @@ internal sealed class AgeCache(Lazy<AdminClient> admin, TimeProvider time)
 
         LagAges ages = _latest;
         return groups.Select(group => HasAge(group) && ages.OldestOf(group.Name, topic) is { } oldest
-            ? group with { AgeMs = oldest.AgeMs, MayBeOlder = oldest.IsLowerBound, IsStuck = oldest.IsStuck }
+            ? group with { AgeMs = oldest.AgeMs, MayBeOlder = oldest.IsLowerBound, IsStuck = oldest.IsStuck, HasSilentMember = oldest.HasSilentMember }
             : group);
     }
 
@@ -66,6 +66,26 @@ internal sealed class AgeCache(Lazy<AdminClient> admin, TimeProvider time)
         where !facts.IsSimple || commits.ContainsKey(partition.Id)
         let position = new GroupPosition(partition.Log, commits.GetValueOrDefault(partition.Id))
         select GroupPlace.Of(facts.Name, partition.Id, partition.Leader, position, facts is { State: "Empty", IsSimple: false });
+
+    /// <summary>A group that cannot be described stays stuck.</summary>
+    private async Task ExcuseSilentMembersAsync(IEnumerable<GroupFacts> stuck, LagAges ages)
+    {
+        var names = stuck.ToLookup(static group => GroupNames.TypeOf(group.Type) == GroupType.Streams, static group => group.Name);
+        if (names.Count == 0)
+        {
+            return;
+        }
+
+        TimeSpan timeout = LogBoundsLookup.ShortTimeout;
+        var consumers = await admin.Value.DescribeConsumerGroupsAsync(names[false], new DescribeGroupsOptions { Timeout = timeout });
+        var streams = await admin.Value.DescribeStreamsGroupsAsync(names[true], new() { Timeout = timeout });
+        ConsumerGroupDescription[] described =
+        [
+            .. consumers.Values.Where(static group => group.IsSuccess).Select(static group => group.Value),
+            .. streams.Values.Where(static group => group.IsSuccess).Select(static group => group.Value.AsConsumers()),
+        ];
+        Array.ForEach(described, group => ages.Excuse(group.GroupId, new SilentMembers(group.Members)));
+    }
 
     private async Task RefreshAsync(Survey survey)
     {
@@ -85,7 +105,11 @@ internal sealed class AgeCache(Lazy<AdminClient> admin, TimeProvider time)
                 places.AddRange(PlacesOf(group, commits, survey).OfType<GroupPlace>());
             }
         });
-        _latest = error is null ? await Watch.LookAsync(places, CancellationToken.None) : new LagAges { Gap = error };
+        LagAges ages = error is null ? await Watch.LookAsync(places, CancellationToken.None) : new LagAges { Gap = error };
+        var stuck = groups.Where(group => group.Members > 0 && ages.OldestOf(group.Name) is { IsStuck: true });
+        string? undescribed = await BrokerCalls.TryAsync(() => ExcuseSilentMembersAsync(stuck, ages));
+        ages.Gap ??= undescribed;
+        _latest = ages;
         lock (_gate)
         {
             _expires = Now + TimeSpan.FromTicks(Math.Clamp((Now - began).Ticks * ReuseFactor, MinLife.Ticks, MaxLife.Ticks));

@@ -1,4 +1,4 @@
-using Barnabas.WebConsole.Sessions;
+using Barnabas.Operations.Surveys;
 
 namespace Barnabas.WebConsole.Surveys;
 

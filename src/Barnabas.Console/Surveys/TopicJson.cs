@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Barnabas.Operations.Surveys;
 using Barnabas.Operations.Topics;
 
 namespace Barnabas.WebConsole.Surveys;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
+using Barnabas.Operations.Surveys;
 
 namespace Barnabas.WebConsole.Topics;
 

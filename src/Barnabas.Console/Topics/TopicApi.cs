@@ -5,12 +5,11 @@ using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Metadata.Rules;
 using Barnabas.Operations.Settings;
+using Barnabas.Operations.Surveys;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Topics;
 

@@ -2,10 +2,9 @@ using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Consuming;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Copying;
 using Barnabas.WebConsole.Serving;
-using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 
 namespace Barnabas.WebConsole.Topics;
 

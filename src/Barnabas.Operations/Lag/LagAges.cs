@@ -2,7 +2,7 @@ using Barnabas.Client;
 
 namespace Barnabas.Operations.Lag;
 
-/// <summary>The oldest unread records of groups. Only the <see cref="LagWatch"/> that makes it changes it.</summary>
+/// <summary>The oldest unread records of groups. Not changed once it is shared.</summary>
 internal sealed class LagAges
 {
     /// <summary>A null record is unknown. A partition in which no record waits has no entry.</summary>
@@ -27,8 +27,21 @@ internal sealed class LagAges
             {
                 IsLowerBound = records.Any(static record => record is not { IsLowerBound: false }),
                 IsStuck = records.Any(static record => record is { IsStuck: true }),
+                HasSilentMember = records.Any(static record => record is { HasSilentMember: true }),
             }
             : null;
+    }
+
+    /// <summary>Takes back the verdict "stuck" from the partitions of silent members.</summary>
+    public void Excuse(string group, SilentMembers silent)
+    {
+        foreach (var (partition, record) in _groups.GetValueOrDefault(group)?.ToArray() ?? [])
+        {
+            if (record is { IsStuck: true } && silent.OwnerOf(partition) is not null)
+            {
+                _groups[group][partition] = record with { IsStuck = false, HasSilentMember = true };
+            }
+        }
     }
 
     public void Set(GroupPlace place, UnreadRecord? record)

@@ -18,6 +18,9 @@ internal sealed record UnreadRecord(long Offset, long Timestamp)
     /// <summary>Whether the group's offset stands still before this record.</summary>
     public bool IsStuck { get; init; }
 
+    /// <summary>Whether the offset stands still because its member is silent, and so not because of this record.</summary>
+    public bool HasSilentMember { get; init; }
+
     /// <summary>One word, such as 45s, 12min or >3h.</summary>
     public string Age
     {

@@ -80,6 +80,14 @@ internal sealed class Invocation
         return connection.OpenAdminAsync(Parsed, Context, Cancellation, isNodeFile);
     }
 
+    /// <summary>Like <see cref="OpenAdminAsync"/>, for another client that takes an admin client's options and connects on demand.</summary>
+    public Task<T> OpenAsync<T>(Connection connection, Func<AdminOptions, T> create)
+        where T : IAsyncDisposable
+    {
+        Connection = connection;
+        return connection.OpenAsync(Parsed, Context, create, static _ => { }, isNodeFile: false, Cancellation);
+    }
+
     /// <summary>Says on standard error what holds after a change, and where: "orders on production keeps 7 days."</summary>
     public void Report(string subject, string result) =>
         Context.Error.WriteLine($"{subject} on {Connection!.NameOf(Parsed)} {result}.");

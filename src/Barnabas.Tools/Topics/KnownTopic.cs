@@ -1,11 +1,13 @@
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Configs;
+using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Administration.Topics;
 using Barnabas.Client.Errors;
 using Barnabas.Operations.Plans;
 using Barnabas.Operations.Topics;
 using Barnabas.Protocol.Errors;
+using Barnabas.Protocol.History;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -16,6 +18,9 @@ namespace Barnabas.Tools.Topics;
 /// <summary>Finds a topic by its exact name, or says which names are near it. Stateless.</summary>
 internal static class KnownTopic
 {
+    /// <summary>For a single listing, which leaves a broker's figures out rather than wait a minute for it.</summary>
+    public static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(15);
+
     /// <exception cref="ToolException">It does not exist.</exception>
     public static async Task<TopicDescription> DescribeAsync(
         Invocation run, IAdminClient admin, string name, DescribeTopicsOptions? options = null)
@@ -101,15 +106,21 @@ internal static class KnownTopic
     /// <summary>The offsets between the partitions' starts and ends; null if a leader has not told them.</summary>
     public static async Task<long?> CountAsync(Invocation run, IAdminClient admin, TopicDescription topic)
     {
-        var logs = await ClusterSampler.ForListing(run, admin).LogsAsync([topic], run.Cancellation).ConfigureAwait(false);
+        var logs = await LogsAsync(run, admin, topic).ConfigureAwait(false);
         return logs.Count == topic.Partitions.Length ? logs.Values.Total(static log => log.End - log.Start) : null;
+    }
+
+    public static Task<Dictionary<TopicPartition, LogBounds>> LogsAsync(Invocation run, IAdminClient admin, params TopicDescription[] topics)
+    {
+        var leaders = TopicDescriptionCalls.LeadersOf(topics);
+        return new LogBoundsLookup(admin, ListingTimeout, run.Cancellation) { Leaders = leaders }.ReadAsync(leaders.Keys);
     }
 
     /// <summary>Says on standard error which figures are missing.</summary>
     public static async Task<Dictionary<TopicPartition, PartitionSample>> SampleAsync(
         Invocation run, AdminClient admin, params TopicDescription[] topics)
     {
-        var brokers = new LogSizes(admin, run.Context.Time, ClusterSampler.ListingTimeout);
+        var brokers = new LogSizes(admin, run.Context.Time, ListingTimeout);
         var leaders =
             from topic in topics
             from partition in topic.Partitions
@@ -132,6 +143,17 @@ internal static class KnownTopic
             }
         }
 
-        return await ClusterSampler.ForListing(run, admin).PartitionsAsync(topics, sizes, run.Cancellation).ConfigureAwait(false);
+        var bounds = await LogsAsync(run, admin, topics).ConfigureAwait(false);
+        return topics.SelectMany(static topic => topic.Partitions, Sample).ToDictionary();
+
+        (TopicPartition, PartitionSample) Sample(TopicDescription topic, PartitionDescription partition)
+        {
+            var id = new TopicPartition(topic.Name, partition.Partition);
+            LogBounds log = bounds.GetValueOrDefault(id);
+            long? bytes = sizes.TryGetValue(id, out long size) ? size : null;
+            var sample = new PartitionSample(
+                log.End, bytes, partition.Leader?.Id, partition.Replicas.Length, partition.InSyncReplicas.Length, topic.IsInternal);
+            return (id, sample with { Start = log.Start });
+        }
     }
 }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Clusters;
-using Barnabas.Protocol.History;
 
 namespace Barnabas.Tools.Watching;
 
@@ -78,18 +77,7 @@ internal sealed record ClusterActivity
             topic.All(static pair => pair.Value.Bytes is null) ? null : topic.Sum(static pair => pair.Value.Bytes ?? 0)));
 
     private static IEnumerable<GroupActivity> GroupsOf(ClusterSample last, ILookup<string, ReadPartition> read) =>
-        from sample in last.Groups.Values
-        let partitions = sample.Partitions(last.Partitions.ContainsKey)
-        let positions = partitions.ConvertAll(id =>
-            new GroupPosition(last.Partitions.GetValueOrDefault(id)?.Log ?? default, Committed(last, sample.Name, id)))
-        select new GroupActivity(
-            sample.Name,
-            sample.State,
-            sample.Members,
-            partitions.DistinctBy(static id => id.Topic).Count(),
-            positions.Sum(static position => position.Lag ?? 0),
-            Sum(read[sample.Name].Select(static one => one.PerSecond)),
-            GroupPosition.NamesOf(GroupPosition.ReasonsOf(positions)));
+        last.Groups.Values.Select(group => group.Figures with { Out = Sum(read[group.Name].Select(static one => one.PerSecond)) });
 
     private static double? Arriving(TopicPartition partition, IReadOnlyList<ClusterSample> samples)
     {

@@ -1,5 +1,3 @@
-using Barnabas.Protocol.History;
-
 namespace Barnabas.Tools.Watching;
 
 /// <summary>A partition at one time. Immutable.</summary>
@@ -13,10 +11,6 @@ internal sealed record PartitionSample(long? End, long? Bytes, int? Leader, int 
 {
     public long? Start { get; init; } = 0;
 
-    public long? Stable { get; init; }
-
     /// <summary>Markers and the gaps of compaction count too.</summary>
     public long? Records => End - Start is { } offsets ? Math.Max(offsets, 0) : null;
-
-    public LogBounds Log => new(Start, Stable, End);
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client.Errors;
+using Barnabas.Operations.Surveys;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
@@ -10,12 +11,9 @@ namespace Barnabas.Tools.Watching;
 internal sealed class TopTool : Tool
 {
     private const int DefaultRows = 20;
-    private static readonly TimeSpan CallBound = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The period over which reading rates are averaged. Groups commit only every few seconds, so shorter periods would make the rates jump.
-    /// </summary>
-    private static readonly TimeSpan RateWindow = TimeSpan.FromSeconds(15);
+    /// <summary>The partitions or groups in one request. A tool may be far from its brokers, so it needs few round trips.</summary>
+    private const int BatchSize = 5000;
 
     internal override string Name => "top";
 
@@ -57,8 +55,9 @@ internal sealed class TopTool : Tool
         }
 
         var interval = TimeSpan.FromSeconds(seconds);
-        await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
-        var samples = new SampleHistory(new ClusterSampler(admin, run.Context.Time, CallBound), run.Has(IncludeInternal));
+        await using var calls = await run.OpenAsync(
+            Connection, static options => new BrokerCalls(nodeId: -1, options) { BatchSize = BatchSize }).ConfigureAwait(false);
+        var samples = new SampleHistory(calls, run.Has(IncludeInternal));
         return run.Has(Once) || !run.Context.IsTerminal || run.Results.Form == OutputForm.Json || run.Results.Form == OutputForm.Plain
             ? await ShowOnceAsync(run, samples, interval).ConfigureAwait(false)
             : await WatchAsync(run, samples, interval).ConfigureAwait(false);
@@ -108,25 +107,6 @@ internal sealed class TopTool : Tool
             {
                 return 0;
             }
-        }
-    }
-
-    /// <summary>The latest samples of the cluster. Owned by one run.</summary>
-    private sealed class SampleHistory(ClusterSampler sampler, bool withInternal)
-    {
-        private readonly List<ClusterSample> _samples = [];
-
-        public async Task<ClusterActivity> SampleAsync(CancellationToken cancellation)
-        {
-            var sample = await sampler.SampleAsync(cancellation).ConfigureAwait(false);
-            _samples.Add(sample);
-            // Two samples are always kept: the last one and one to compare it with.
-            while (_samples.Count > 2 && sample.At - _samples[0].At > RateWindow)
-            {
-                _samples.RemoveAt(0);
-            }
-
-            return ClusterActivity.Of(_samples, withInternal);
         }
     }
 }

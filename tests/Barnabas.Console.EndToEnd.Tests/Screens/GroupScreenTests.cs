@@ -1,8 +1,8 @@
 using Barnabas.Client;
 using Barnabas.Client.Consuming;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Messages;
 using Barnabas.WebConsole.EndToEnd.Tests.Fixtures;
-using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.EndToEnd.Tests.Screens;

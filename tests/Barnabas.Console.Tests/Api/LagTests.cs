@@ -105,10 +105,11 @@ public sealed class LagTests(Shop shop)
 
     [Fact]
     [Slow]
-    public async Task A_groups_page_names_a_member_that_has_missed_its_heartbeat()
+    public async Task A_groups_page_and_the_list_name_a_member_that_has_missed_its_heartbeat()
     {
         // To the coordinator, a new member with this interval looks like one that has died.
         await Site.FillAsync("abandoned", 1, 5, Shop.Order);
+        await Site.CommitAsync("abandoned", "abandoned", 1);
         await using var consumer = Site.Cluster.CreateConsumer<string, string>(new ConsumerOptions
         {
             GroupId = "abandoned",
@@ -123,6 +124,8 @@ public sealed class LagTests(Shop shop)
 
         await Site.UntilAsync("GET group?group=abandoned", static group => group["offsets"]![0] is { } row
             && $"{row["silence"]}".StartsWith("pod-7 at 127.0.0.1 has sent no heartbeat", StringComparison.Ordinal) && row["stuckAt"] is null);
+        await Site.UntilAsync("GET groups", static list => list["groups"]!.AsArray()
+            .Any(static group => $"{group!["name"]}" == "abandoned" && (bool)group["hasSilentMember"]! && !(bool)group["isStuck"]!));
     }
 
     [Fact]

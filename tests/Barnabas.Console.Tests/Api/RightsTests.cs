@@ -2,12 +2,12 @@ using System.Text.Json.Nodes;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Security;
 using Barnabas.Network.Serving;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing;
 using Barnabas.Testing.Fakes;
 using Barnabas.Testing.Time;
-using Barnabas.WebConsole.Sessions;
 using Barnabas.WebConsole.Tests.Fixtures;
 using Microsoft.Extensions.Logging;
 

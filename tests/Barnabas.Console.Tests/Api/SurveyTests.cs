@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Barnabas.Client.Administration;
+using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 using Barnabas.Testing.Fakes;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
-using Barnabas.WebConsole.Surveys;
 using Barnabas.WebConsole.Tests.Fixtures;
 
 namespace Barnabas.WebConsole.Tests.Api;
@@ -59,7 +59,7 @@ public sealed class SurveyTests
         await Task.WhenAll(Enumerable.Range(0, 10).Select(number => site.CommitAsync($"group-{number}", "orders", number, 5)));
         var node = site.Cluster.Broker;
         AdminOptions options = new() { BootstrapServers = site.Cluster.BootstrapServers, ClientId = "surveyor" };
-        await using var local = new BrokerCalls(1, options, new(() => node, node.Listeners[0].Name));
+        await using var local = new BrokerCalls(1, options, new OwnBroker(() => node, node.Listeners[0].Name));
         await using var remote = new BrokerCalls(1, options with { ClientId = "other" });
 
         string told = await TellAsync(local);

@@ -23,7 +23,7 @@ public sealed class ClusterActivityTests
     [Fact]
     public void A_first_look_has_no_rates()
     {
-        var activity = ClusterActivity.Of([Look(0, ("a-0", 1000)) with { Groups = Groups(("g", "a-0", 5)) }], withInternal: false);
+        var activity = ClusterActivity.Of([Look(0, ("a-0", 1000)) with { Groups = Groups(("g", "a-0", 5, 995)) }], withInternal: false);
         Assert.Null(activity.In);
         Assert.Null(activity.Out);
         Assert.Null(Assert.Single(activity.Groups).Out);
@@ -44,9 +44,9 @@ public sealed class ClusterActivityTests
     {
         var activity = ClusterActivity.Of(
             [
-                Look(0, ("a-0", 1000)) with { Groups = Groups(("g", "a-0", 100)) },
-                Look(5, ("a-0", 1000)) with { Groups = Groups(("g", "a-0", 100), ("late", "a-0", 0)) },
-                Look(10, ("a-0", 1000)) with { Groups = Groups(("g", "a-0", 600), ("late", "a-0", 50)) },
+                Look(0, ("a-0", 1000)) with { Groups = Groups(("g", "a-0", 100, 900)) },
+                Look(5, ("a-0", 1000)) with { Groups = Groups(("g", "a-0", 100, 900), ("late", "a-0", 0, 1000)) },
+                Look(10, ("a-0", 1000)) with { Groups = Groups(("g", "a-0", 600, 400), ("late", "a-0", 50, 950)) },
             ],
             withInternal: false);
         Assert.Equal(["late", "g"], activity.Groups.Select(static group => group.Name));
@@ -130,7 +130,7 @@ public sealed class ClusterActivityTests
         using var terminal = new StringWriter();
         using (var screen = new TopScreen(terminal, () => (width, 40)))
         {
-            var look = Look(1, ("b-0", 5)) with { Groups = Groups((name, "b-0", 1)) };
+            var look = Look(1, ("b-0", 5)) with { Groups = Groups((name, "b-0", 1, 4)) };
             look = look with { Partitions = look.Partitions.Add(new(name, 7), new PartitionSample(1234, 10, 1, 1, 1, IsInternal: false)) };
             screen.Draw(ClusterActivity.Of([look with { At = TimeSpan.Zero }, look], withInternal: false), "");
         }
@@ -147,7 +147,7 @@ public sealed class ClusterActivityTests
     {
         using var terminal = new StringWriter();
         using var screen = new TopScreen(terminal, static () => (120, 40));
-        var look = Look(1, ("b-0", 5)) with { Groups = Groups(("shop\e]0;T\a\n", "b-0", 1)) };
+        var look = Look(1, ("b-0", 5)) with { Groups = Groups(("shop\e]0;T\a\n", "b-0", 1, 4)) };
 
         screen.Draw(ClusterActivity.Of([look], withInternal: false), "failed\a");
 
@@ -161,10 +161,10 @@ public sealed class ClusterActivityTests
         Partitions = ends.ToImmutableDictionary(static one => Partition(one.Partition), static one => new PartitionSample(one.End, 10, 1, 1, 1, IsInternal: false)),
     };
 
-    private static ImmutableDictionary<string, GroupSample> Groups(params (string Group, string Partition, long Offset)[] committed) => committed
-        .GroupBy(static one => one.Group)
-        .ToImmutableDictionary(static group => group.Key, static group => new GroupSample(
-            group.Key, GroupState.Stable, 1, group.ToImmutableDictionary(static one => Partition(one.Partition), static one => one.Offset)));
+    private static ImmutableDictionary<string, GroupSample> Groups(params (string Group, string Partition, long Offset, long Lag)[] groups) =>
+        groups.ToImmutableDictionary(static one => one.Group, static one => new GroupSample(
+            new GroupActivity(one.Group, GroupState.Stable, Members: 1, Topics: 1, one.Lag, Out: null),
+            ImmutableDictionary<TopicPartition, long>.Empty.Add(Partition(one.Partition), one.Offset)));
 
     private static TopicPartition Partition(string text) => new(text[..text.IndexOf('-')], text[^1] - '0');
 }

@@ -1,6 +1,10 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text.Json;
+using Barnabas.Client;
+using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Consuming;
+using Barnabas.Client.Producing;
 using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
@@ -69,6 +73,40 @@ public sealed class TopToolTests(ToolsCluster cluster)
             JsonElement.Parse((await OurTool.RunAsync("top", $"--bootstrap-server {address} --interval 0.1 --output json")).Succeeded().Out)[0]
                 .GetProperty("brokers").EnumerateArray()
                 .Where(static broker => broker.GetProperty("controller").GetBoolean()).Select(static broker => broker.GetProperty("broker").GetInt32());
+    }
+
+    [Fact]
+    public async Task A_lag_has_its_reasons_and_stays_known_in_part_while_a_broker_is_down()
+    {
+        await using var three = await KafkaCluster.StartAsync(3);
+        await three.Admin.CreateTopicsAsync([new NewTopic("orders") { Assignments = [[1], [2], [3]] }]);
+        await using var producer = three.CreateProducer<string, string>();
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(number => producer.SendAsync(new("orders", "key", "value") { Partition = number % 3 })));
+        await CommitAsync("behind", 4);
+        await CommitAsync("ahead", 99);
+        await using var unfinished = three.CreateProducer<string, string>(new ProducerOptions { TransactionalId = "unfinished" });
+        await unfinished.InitTransactionsAsync();
+        unfinished.BeginTransaction();
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(index => unfinished.SendAsync(new("orders", "key", "value") { Partition = index })));
+
+        Assert.Equal(["behind 21 open transaction", "ahead 0 beyond the end"], await GroupsAsync());
+
+        await unfinished.CommitTransactionAsync();
+        await three.Nodes[2].StopAsync();
+        await Wait.UntilAsync(async () => await GroupsAsync() is ["behind 16 leader unavailable", _]);
+
+        async Task CommitAsync(string group, long offset)
+        {
+            var offsets = Enumerable.Range(0, 3).ToDictionary(static index => new TopicPartition("orders", index), _ => new OffsetAndMetadata(offset));
+            (await three.Admin.AlterConsumerGroupOffsetsAsync(group, offsets)).EnsureSuccess();
+        }
+
+        async Task<string[]> GroupsAsync()
+        {
+            var result = await OurTool.RunAsync("top", $"--bootstrap-server {three.BootstrapServers} --interval 0.1 --output json");
+            var groups = JsonElement.Parse(result.Succeeded().Out)[0].GetProperty("groups").EnumerateArray();
+            return [.. groups.Select(static group => $"{group.GetProperty("group")} {group.GetProperty("lag")} {group.GetProperty("reason")}")];
+        }
     }
 
     [Theory]

@@ -90,7 +90,7 @@ export function MostLag({ groups, isComplete }: { groups: Lagging[]; isComplete:
     const bars = groups.map((group): Bar => ({
         name: link("group", group.name),
         share: group.lag / most,
-        tone: group.isStuck && !hasStopped(group) ? "warn" : "neutral",
+        tone: (group.isStuck && !hasStopped(group)) || group.hasSilentMember ? "warn" : "neutral",
         text: (
             <>
                 {number(group.lag)}

@@ -14,6 +14,8 @@ export interface Aged {
 
 export interface GroupSummary extends Aged {
     isStuck: boolean;
+    /** Records wait for a member that has missed its heartbeat. */
+    hasSilentMember: boolean;
     /** Its offsets only record the progress of a mirror or of redrives. */
     isBookmark: boolean;
     redriveOf: string | null;
@@ -58,7 +60,7 @@ export const hasStopped = ({ state }: { state: string }) => state === "Empty";
 
 /** A group without members is not held up by a record. */
 export function Standstill({ group }: { group: GroupSummary }) {
-    if (!group.isStuck) return null;
+    if (!group.isStuck) return group.hasSilentMember ? <Badge tone="warn">Member silent</Badge> : null;
     return hasStopped(group) ? <Badge>Stopped</Badge> : <Badge tone="warn">Stuck</Badge>;
 }
 

@@ -7,7 +7,7 @@ using Barnabas.Protocol.History;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
-using Barnabas.Tools.Watching;
+using Barnabas.Tools.Topics;
 
 namespace Barnabas.Tools.Groups.Verbs;
 
@@ -76,8 +76,7 @@ internal sealed record GroupProgress(GroupListing Listing, GroupProgress.Row[]? 
     private static async Task<GroupProgress[]> ReadAsync(Invocation run, IAdminClient admin, GroupListing[] groups)
     {
         List<string> notes = [];
-        var sampler = ClusterSampler.ForListing(run, admin);
-        var consumers = await sampler.GroupsAsync(groups, notes, run.Cancellation).ConfigureAwait(false);
+        var consumers = await GroupCommits.ReadAsync(admin, groups, notes, run.Cancellation).ConfigureAwait(false);
         var shares = groups.Where(static group => group.Type == GroupType.Share)
             .ToDictionary(static group => group.GroupId, static IReadOnlyCollection<TopicPartition>? (_) => null);
         var queues = (await admin.ListShareGroupOffsetsAsync(shares, null, run.Cancellation).ConfigureAwait(false))
@@ -88,7 +87,7 @@ internal sealed record GroupProgress(GroupListing Listing, GroupProgress.Row[]? 
             .Select(static id => id.Topic);
         var described = await admin.DescribeTopicsAsync(names.Distinct(), null, run.Cancellation).ConfigureAwait(false);
         TopicDescription[] topics = [.. described.Values.Where(static topic => topic.IsSuccess).Select(static topic => topic.Value)];
-        var logs = await sampler.LogsAsync(topics, run.Cancellation).ConfigureAwait(false);
+        var logs = await KnownTopic.LogsAsync(run, admin, topics).ConfigureAwait(false);
         var leaders = TopicDescriptionCalls.LeadersOf(topics);
         notes.ForEach(run.Context.Error.WriteLine);
         return Array.ConvertAll(groups, group => new GroupProgress(
@@ -98,7 +97,7 @@ internal sealed record GroupProgress(GroupListing Listing, GroupProgress.Row[]? 
 
         bool Exists(TopicPartition id) => described[id.Topic] is { IsSuccess: true } topic && id.Partition < topic.Value.Partitions.Length;
 
-        IEnumerable<Row>? OfConsumers(GroupSample? group) => group?.Partitions(Exists).Select(id =>
+        IEnumerable<Row>? OfConsumers(GroupCommits? group) => group?.Partitions(Exists).Select(id =>
         {
             var position = new GroupPosition(logs.GetValueOrDefault(id), group.Committed.TryGetValue(id, out long offset) ? offset : null);
             var owner = group.Owners.FirstOrDefault(member => member.Assignment.Contains(id));

@@ -4,7 +4,6 @@ using Barnabas.Operations.Topics;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
 using Barnabas.Tools.Running;
-using Barnabas.Tools.Watching;
 
 namespace Barnabas.Tools.Topics.Verbs;
 
@@ -28,9 +27,13 @@ internal sealed class ListTopicsVerb : Tool
     internal override async Task<int> RunAsync(Invocation run)
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
+        var listOptions = new ListTopicsOptions { ListInternal = true, Timeout = KnownTopic.ListingTimeout };
+        var names = (await admin.ListTopicsAsync(listOptions, run.Cancellation).ConfigureAwait(false)).Select(static topic => topic.Name);
+        var describeOptions = new DescribeTopicsOptions { Timeout = KnownTopic.ListingTimeout };
+        var described = await admin.DescribeTopicsAsync(names, describeOptions, run.Cancellation).ConfigureAwait(false);
         TopicDescription[] topics =
         [
-            .. (await ClusterSampler.ForListing(run, admin).TopicsAsync(run.Cancellation).ConfigureAwait(false))
+            .. described.Values.Where(static topic => topic.IsSuccess).Select(static topic => topic.Value)
                 .Where(topic => run.Has(All) || !IsInternal(topic))
                 .OrderBy(IsInternal)
                 .ThenBy(static topic => topic.Name, StringComparer.Ordinal),

@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
+using Barnabas.Client;
 using Barnabas.Client.Administration;
+using Barnabas.Client.Clusters;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
-using Barnabas.WebConsole.Sessions;
 
-namespace Barnabas.WebConsole.Surveys;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>
 /// All topics, groups and brokers that one user may see. Each broker is asked for its own part, in batches. A round updates the facts in place, because a new
@@ -15,9 +16,21 @@ internal sealed class Survey
 {
     private readonly ConcurrentDictionary<string, TopicFacts> _topics = new();
     private readonly BrokerCalls _calls;
+    private readonly SurveyParts _parts;
     private int _round;
 
-    public Survey(BrokerCalls calls) => (_calls, Groups) = (calls, new(calls, Find));
+    /// <summary>The bounds with their stable offsets. Null without <see cref="SurveyParts.Transactions"/>.</summary>
+    private Dictionary<TopicPartition, LogBounds>? _logs;
+
+    public Survey(BrokerCalls calls, SurveyParts parts = SurveyParts.Overview)
+    {
+        _calls = calls;
+        _parts = parts;
+        Groups = new GroupSurvey(calls, parts, Find, partition => _logs?[partition.Id] ?? partition.Log);
+    }
+
+    /// <summary>When the last round had read the end offsets, as a timestamp of the monotonic clock.</summary>
+    public long MeasuredAt { get; private set; }
 
     public string? ClusterId { get; private set; }
 
@@ -53,10 +66,20 @@ internal sealed class Survey
         await AskEachAsync(mayDescribe ? brokers : [], AskSizesAsync);
         var byLeader = Partitions.ToLookup(static partition => partition.Leader);
         await AskEachAsync(brokers, broker => AskBoundsAsync(broker, byLeader[broker.Id]));
+        MeasuredAt = _calls.Time.GetTimestamp();
         Brokers = brokers.ToDictionary(static broker => broker.Id);
         ForgetUntold();
-        BrokerFacts? controller = mayDescribe ? brokers.Find(broker => broker.Id == Controller) : null;
-        await MoveSurvey.MarkAsync(_calls, controller, [.. Partitions.Where(static partition => partition.OutOfSync is not [])]);
+        if (_parts.HasFlag(SurveyParts.Transactions))
+        {
+            _logs = await _calls.LogsAsync([.. Partitions]);
+        }
+
+        if (_parts.HasFlag(SurveyParts.Moves))
+        {
+            BrokerFacts? controller = mayDescribe ? brokers.Find(broker => broker.Id == Controller) : null;
+            await MoveSurvey.MarkAsync(_calls, controller, [.. Partitions.Where(static partition => partition.OutOfSync is not [])]);
+        }
+
         await AskEachAsync(brokers, broker => Groups.AskAsync(broker.Id));
         Groups.EndRound(brokers.Exists(static broker => broker.Fault is not null) || Find("__consumer_offsets")?.Partitions.Any(static partition => partition.Leader < 0) == true);
         foreach (var topic in Topics)
@@ -88,7 +111,7 @@ internal sealed class Survey
             _topics.TryRemove(gone.Name, out _);
         }
 
-        return metadata.Brokers.ConvertAll(static broker => new BrokerFacts(broker.NodeId, $"{broker.Host}:{broker.Port}", broker.Rack));
+        return metadata.Brokers.ConvertAll(static broker => new BrokerFacts(new BrokerNode(broker.NodeId, broker.Host, broker.Port, broker.Rack)));
     }
 
     private async Task AskSizesAsync(BrokerFacts broker)
@@ -103,6 +126,7 @@ internal sealed class Survey
             directory.UsableBytes < 0 ? null : directory.UsableBytes))];
         foreach (var topic in answer.Results.SelectMany(static directory => directory.Topics))
         {
+            broker.Logs += topic.Partitions.Count;
             foreach (var replica in topic.Partitions)
             {
                 if (!replica.IsFutureKey && Find(topic.Name, replica.PartitionIndex) is { } partition && Array.IndexOf(partition.Replicas, broker.Id) is >= 0 and var at)
@@ -119,10 +143,10 @@ internal sealed class Survey
 
     private async Task AskBoundsAsync(BrokerFacts broker, IEnumerable<PartitionFacts> partitions)
     {
-        foreach (var led in partitions.Chunk(BrokerCalls.ItemsPerRequest))
+        foreach (var led in partitions.Chunk(_calls.BatchSize))
         {
             broker.Fault ??= await _calls.FindBoundsAsync(led);
-            if (broker is { Fault: null, Directories: not null, ReportsRemoteSizes: false })
+            if (_parts.HasFlag(SurveyParts.RemoteSizes) && broker is { Fault: null, Directories: not null, ReportsRemoteSizes: false })
             {
                 // The size in the store is then known only if the disk has every record.
                 await _calls.ListOffsetsAsync(

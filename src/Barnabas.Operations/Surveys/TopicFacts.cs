@@ -1,10 +1,8 @@
-using System.Text.Json.Serialization;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.WebConsole.Surveys;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>What the brokers report about a topic. Null means unknown.</summary>
-[JsonConverter(typeof(TopicJson))]
 internal sealed class TopicFacts
 {
     private long? _end, _worstLagSoFar = 0;

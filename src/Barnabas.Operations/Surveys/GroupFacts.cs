@@ -1,8 +1,10 @@
+using System.Collections.Immutable;
+using Barnabas.Client;
 using Barnabas.Client.Redriving;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.History;
 
-namespace Barnabas.WebConsole.Surveys;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>What the coordinator reports about a group. Null means unknown.</summary>
 internal sealed record GroupFacts(string Name)
@@ -17,7 +19,7 @@ internal sealed record GroupFacts(string Name)
 
     public long? Lag { get; set; }
 
-    /// <summary>Of the oldest unread record. Only the copies from an <see cref="AgeCache"/> have it.</summary>
+    /// <summary>Of the oldest unread record. A survey does not read records, so only copies for lists have it.</summary>
     public long? AgeMs { get; init; }
 
     /// <summary>Whether <see cref="AgeMs"/> is a lower bound.</summary>
@@ -25,6 +27,9 @@ internal sealed record GroupFacts(string Name)
 
     /// <summary>Whether an offset stands still while records wait.</summary>
     public bool IsStuck { get; init; }
+
+    /// <summary>Whether such an offset waits for a member that has missed its heartbeat. That offset does not count as stuck.</summary>
+    public bool HasSilentMember { get; init; }
 
     /// <summary>Names what the lag alone would hide.</summary>
     public string? Reason => Lags is null ? null : GroupPosition.NamesOf(Reasons);
@@ -36,6 +41,14 @@ internal sealed record GroupFacts(string Name)
     public string? RedriveOf { get; } = DeadLetterNames.TopicOfGroup(Name);
 
     internal LagReasons Reasons { get; set; }
+
+    /// <summary>The sum over the partitions whose lag is known. Not counted for a share group, like <see cref="Members"/>.</summary>
+    internal long KnownLag { get; set; }
+
+    internal int Members { get; set; }
+
+    /// <summary>Null without <see cref="SurveyParts.Commits"/>.</summary>
+    internal ImmutableDictionary<TopicPartition, long>? Commits { get; set; }
 
     /// <summary>Whether the group has only commits, and never had members.</summary>
     internal bool IsSimple { get; set; }

@@ -3,7 +3,7 @@ using Barnabas.Client;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.WebConsole.Surveys;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>What the brokers report about a partition. Null means unknown.</summary>
 internal sealed class PartitionFacts(string topic, MetadataResponse.MetadataResponsePartition metadata)

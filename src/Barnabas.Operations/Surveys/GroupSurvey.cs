@@ -1,14 +1,15 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Barnabas.Client;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
-using Barnabas.WebConsole.Sessions;
 
-namespace Barnabas.WebConsole.Surveys;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>The groups of a <see cref="Survey"/>, with their lag. All coordinators may be asked at once.</summary>
-internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> findTopic)
+internal sealed class GroupSurvey(BrokerCalls calls, SurveyParts parts, Func<string, TopicFacts?> findTopic, Func<PartitionFacts, LogBounds> logOf)
 {
     /// <summary>The last version of OffsetFetch that calls topics by name.</summary>
     private const short OffsetFetchVersion = 9;
@@ -66,7 +67,7 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         var assignments = await AssignmentSurvey.AskAsync(calls, coordinator, groups);
         foreach (var offsets in (await calls.SendAsync(coordinator, request, OffsetFetchVersion)).Groups)
         {
-            AddOffsets(offsets, assignments.GetValueOrDefault(offsets.GroupId, []));
+            AddOffsets(offsets, assignments.GetValueOrDefault(offsets.GroupId));
         }
     }
 
@@ -91,10 +92,13 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         lock (_merging)
         {
             _wasRefused |= answer.ErrorCode != ErrorCode.None;
-            var kinds = answer.Groups.Select(Claim).OfType<GroupFacts>().GroupBy(static group => group.IsQueue);
-            return new(kinds.SelectMany(static groups => groups.Chunk(BrokerCalls.ItemsPerRequest)));
+            var kinds = answer.Groups.Where(IsWanted).Select(Claim).OfType<GroupFacts>().GroupBy(static group => group.IsQueue);
+            return new(kinds.SelectMany(groups => groups.Chunk(calls.BatchSize)));
         }
     }
+
+    private bool IsWanted(ListGroupsResponse.ListedGroup listed) =>
+        parts.HasFlag(SurveyParts.OtherGroups) || listed.ProtocolType is "" or "consumer" or "streams";
 
     private GroupFacts? Claim(ListGroupsResponse.ListedGroup listed)
     {
@@ -110,8 +114,9 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         return isFirst ? group : null;
     }
 
-    private void AddOffsets(OffsetFetchResponse.OffsetFetchResponseGroup offsets, string[]? assigned)
+    private void AddOffsets(OffsetFetchResponse.OffsetFetchResponseGroup offsets, Membership? members)
     {
+        string[]? assigned = members is null ? [] : members.Topics;
         AddUncommitted(offsets, assigned ?? []);
         lock (_merging)
         {
@@ -119,16 +124,26 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
             var lags = group.Lags?.Length == offsets.Topics.Count ? group.Lags : new (string Topic, long? Lag, LagReasons Reasons)[offsets.Topics.Count];
             var allReasons = assigned is null ? LagReasons.AssignmentUnknown : LagReasons.None;
             long? total = 0;
+            long knownTotal = 0;
             for (int i = 0; i < lags.Length; i++)
             {
                 var topic = findTopic(offsets.Topics[i].Name);
-                var (lag, reasons) = LagOf(offsets.Topics[i], topic);
+                var (lag, known, reasons) = LagOf(offsets.Topics[i], topic, group.Commits);
                 lags[i] = (topic?.Name ?? offsets.Topics[i].Name, lag, reasons);
                 allReasons |= reasons;
                 topic?.AddGroup(group.IsBookmark ? 0 : lags[i].Lag);
                 total += lags[i].Lag;
+                knownTotal += known;
             }
 
+            if (group.State == "" && members is not null)
+            {
+                group.State = members.State;
+            }
+
+            group.Members = members?.Count ?? 0;
+            group.Commits = parts.HasFlag(SurveyParts.Commits) ? CommitsIn(offsets) : null;
+            group.KnownLag = knownTotal;
             group.Reasons = allReasons;
             (group.Lags, group.Lag) = offsets.ErrorCode == ErrorCode.None ? (lags, total) : (null, null);
             _wasRefused |= ErrorTable.Get(offsets.ErrorCode).IsRetriable;
@@ -192,19 +207,40 @@ internal sealed class GroupSurvey(BrokerCalls calls, Func<string, TopicFacts?> f
         }
     }
 
-    private static (long? Lag, LagReasons Reasons) LagOf(OffsetFetchResponse.OffsetFetchResponseTopics commits, TopicFacts? topic)
+    private static ImmutableDictionary<TopicPartition, long> CommitsIn(OffsetFetchResponse.OffsetFetchResponseGroup offsets)
     {
-        long? lag = 0;
+        var commits = ImmutableDictionary.CreateBuilder<TopicPartition, long>();
+        foreach (var topic in offsets.Topics)
+        {
+            foreach (var commit in topic.Partitions.Where(static one => one is { ErrorCode: ErrorCode.None, CommittedOffset: >= 0 }))
+            {
+                commits[new TopicPartition(topic.Name, commit.PartitionIndex)] = commit.CommittedOffset;
+            }
+        }
+
+        return commits.ToImmutable();
+    }
+
+    /// <summary>The lag in one topic, and its sum over the partitions in which it is known. The earlier commits are the last round's.</summary>
+    private (long? Lag, long Known, LagReasons Reasons) LagOf(
+        OffsetFetchResponse.OffsetFetchResponseTopics commits, TopicFacts? topic, ImmutableDictionary<TopicPartition, long>? earlier)
+    {
+        bool isComplete = true;
+        long known = 0;
         var reasons = LagReasons.None;
         foreach (var commit in commits.Partitions)
         {
-            var log = topic?.Partitions.ElementAtOrDefault(commit.PartitionIndex)?.Log ?? default;
+            LogBounds log = topic?.Partitions.ElementAtOrDefault(commit.PartitionIndex) is { } partition ? logOf(partition) : default;
             var position = new GroupPosition(log, commit.CommittedOffset < 0 ? null : commit.CommittedOffset);
-            lag += commit.ErrorCode == ErrorCode.None ? position.Lag : null;
-            reasons |= position.Reasons;
+            long? lag = commit.ErrorCode == ErrorCode.None ? position.Lag : null;
+            isComplete &= lag is not null;
+            known += lag ?? 0;
+
+            // A round reads the ends before the commits, so a sound commit may lie beyond them. One of the last round may not.
+            bool wasBeyondEnd = earlier?.GetValueOrDefault(new TopicPartition(commits.Name, commit.PartitionIndex)) > log.End;
+            reasons |= wasBeyondEnd ? position.Reasons : position.Reasons & ~LagReasons.BeyondEnd;
         }
 
-        // A survey reads the ends before the commits, so a sound commit may lie beyond them.
-        return (lag, reasons & ~LagReasons.BeyondEnd);
+        return (isComplete ? known : null, known, reasons);
     }
 }

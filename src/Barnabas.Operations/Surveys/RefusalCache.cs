@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Barnabas.WebConsole.Sessions;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>
 /// Remembers the optional parts of pages that a user has been refused. Pages refresh every few seconds, and each refusal is a

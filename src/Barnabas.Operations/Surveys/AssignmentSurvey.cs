@@ -2,17 +2,22 @@ using Barnabas.Client.Administration.Groups;
 using Barnabas.Client.Errors;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
-using Barnabas.WebConsole.Sessions;
 
-namespace Barnabas.WebConsole.Surveys;
+namespace Barnabas.Operations.Surveys;
+
+/// <summary>What the description of a group adds to its listing.</summary>
+/// <param name="State">Kafka before 2.6 lists groups without it.</param>
+/// <param name="Count">Of the members.</param>
+/// <param name="Topics">In which the members have partitions. Null if that cannot be told.</param>
+internal sealed record Membership(string State, int Count, string[]? Topics);
 
 /// <summary>Asks one coordinator which topics its groups' members have, in one request a protocol. Stateless.</summary>
 internal static class AssignmentSurvey
 {
-    /// <summary>Leaves out empty groups. A group that cannot be described has null.</summary>
-    public static async Task<Dictionary<string, string[]?>> AskAsync(BrokerCalls calls, int coordinator, GroupFacts[] groups)
+    /// <summary>Leaves out empty groups.</summary>
+    public static async Task<Dictionary<string, Membership>> AskAsync(BrokerCalls calls, int coordinator, GroupFacts[] groups)
     {
-        Dictionary<string, string[]?> assigned = [];
+        Dictionary<string, Membership> assigned = [];
         var active = groups.Where(static group => group.State is not ("Empty" or "Dead"));
         foreach (var names in active.GroupBy(static group => group.Type.ToLowerInvariant(), static group => group.Name))
         {
@@ -20,16 +25,16 @@ internal static class AssignmentSurvey
             {
                 case "consumer":
                     var consumers = await calls.SendAsync(coordinator, new ConsumerGroupDescribeRequest { GroupIds = [.. names] });
-                    consumers.Groups.ForEach(group => assigned[group.GroupId] = TopicsOf(group));
+                    consumers.Groups.ForEach(group => assigned[group.GroupId] = new(group.GroupState, group.Members.Count, TopicsOf(group)));
                     break;
                 case "streams":
                     var streams = await calls.SendAsync(coordinator, new StreamsGroupDescribeRequest { GroupIds = [.. names] });
-                    streams.Groups.ForEach(group => assigned[group.GroupId] = TopicsOf(group));
+                    streams.Groups.ForEach(group => assigned[group.GroupId] = new(group.GroupState, group.Members.Count, TopicsOf(group)));
                     break;
                 default:
                     using (var classic = await calls.AskAsync(coordinator, new DescribeGroupsRequest { Groups = [.. names] }, short.MaxValue))
                     {
-                        classic.Response.Groups.ForEach(group => assigned[group.GroupId] = TopicsOf(group));
+                        classic.Response.Groups.ForEach(group => assigned[group.GroupId] = new(group.GroupState, group.Members.Count, TopicsOf(group)));
                     }
 
                     break;

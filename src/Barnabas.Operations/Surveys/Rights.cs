@@ -3,7 +3,7 @@ using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Calls;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.WebConsole.Sessions;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>What a user may do with a topic or the cluster (KIP-430). By default that is unknown. Immutable.</summary>
 internal readonly record struct Rights(ImmutableArray<AclOperation>? Operations)

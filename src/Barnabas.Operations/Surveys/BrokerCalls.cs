@@ -10,15 +10,14 @@ using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.History;
 using Barnabas.Protocol.Messages;
 using Barnabas.Protocol.Wire;
-using Barnabas.WebConsole.Surveys;
 
-namespace Barnabas.WebConsole.Sessions;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>
 /// Sends a user's requests to single brokers. Unlike the admin client it never retries, so that a page can show the rest of the cluster while a broker is down.
 /// Requests that <paramref name="own"/> can handle need no connection. Thread-safe.
 /// </summary>
-internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? own = null) : IAsyncDisposable
+internal sealed class BrokerCalls(int nodeId, AdminOptions options, IOwnBroker? own = null) : IAsyncDisposable
 {
     /// <summary>The timestamps that make ListOffsets return the start and the end of a log.</summary>
     public const long Latest = -1, Earliest = -2;
@@ -45,6 +44,11 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
     /// For the requests with which pages poll the controller. A broker holds them while there is none, and with them all later requests on their connection.
     /// </summary>
     public AdminClient ForController => _forController.Value;
+
+    /// <summary>The partitions or groups in one request of a survey. Larger batches save round trips.</summary>
+    public int BatchSize { get; init; } = ItemsPerRequest;
+
+    public TimeProvider Time => options.Time;
 
     public RefusalCache Refusals { get; } = new(options.Time);
 
@@ -123,7 +127,7 @@ internal sealed class BrokerCalls(int nodeId, AdminOptions options, OwnBroker? o
         {
             string? error = null;
             Dictionary<string, List<ListOffsetsResponse.ListOffsetsPartitionResponse>> answers = [];
-            foreach (var chunk in led.Chunk(ItemsPerRequest))
+            foreach (var chunk in led.Chunk(BatchSize))
             {
                 answers.Clear();
                 error ??= await TryAsync(async () =>

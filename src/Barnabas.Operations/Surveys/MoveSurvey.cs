@@ -2,9 +2,8 @@ using System.Collections.Immutable;
 using Barnabas.Client;
 using Barnabas.Client.Administration;
 using Barnabas.Client.Administration.Topics;
-using Barnabas.WebConsole.Sessions;
 
-namespace Barnabas.WebConsole.Surveys;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>Distinguishes replicas that a move is adding from those that have fallen behind. Stateless.</summary>
 internal static class MoveSurvey

@@ -5,7 +5,7 @@ using Barnabas.Protocol.Apis;
 using Barnabas.Protocol.Errors;
 using Barnabas.Protocol.Messages;
 
-namespace Barnabas.WebConsole.Sessions;
+namespace Barnabas.Operations.Surveys;
 
 /// <summary>Finds a user's rights, so that pages neither send nor offer what brokers would refuse. Stateless.</summary>
 internal sealed class RightsLookup(BrokerCalls calls, bool lacksAuthorizer)
