@@ -47,11 +47,16 @@ internal static class AccessApi
     /// <summary>Adds one ACL or an array of them. Refuses all if one has a mistake, because the page would suggest that it is in effect.</summary>
     public static async Task AddAclAsync(ApiCall call)
     {
+        var acls = Array.ConvertAll(await ReadAclsAsync(call), static acl => acl.ToBinding());
+        await ChangesOf(call).AddAclsAsync(acls, Mistakes, static (_, mistake) => throw new Refusal(mistake));
+    }
+
+    /// <summary>Reads a body that has one ACL, or an array of them.</summary>
+    public static async Task<Acl[]> ReadAclsAsync(ApiCall call)
+    {
         var body = await call.ReadAsync<JsonElement>();
         JsonElement[] items = body.ValueKind == JsonValueKind.Array ? [.. body.EnumerateArray()] : [body];
-        var acls = Array.ConvertAll(items, static item =>
-            item.Deserialize(ApiJson.Of<Acl>(ApiJson.Strict))?.ToBinding() ?? throw new Refusal("An ACL must not be null."));
-        await ChangesOf(call).AddAclsAsync(acls, Mistakes, static (_, mistake) => throw new Refusal(mistake));
+        return Array.ConvertAll(items, static item => item.Deserialize(ApiJson.Of<Acl>(ApiJson.Strict)) ?? throw new Refusal("An ACL must not be null."));
     }
 
     public static async Task RemoveAclAsync(ApiCall call)

@@ -6,6 +6,7 @@ using Barnabas.Metadata.Security;
 using Barnabas.Operations.Plans;
 using Barnabas.WebConsole.Serving;
 using Barnabas.WebConsole.Sessions;
+using AclsImage = Barnabas.Metadata.Images.AclsImage;
 
 namespace Barnabas.WebConsole.Access;
 
@@ -45,6 +46,14 @@ internal static class UserPlan
         };
     }
 
+    /// <summary>Whether the session's user, or any user with a usable SCRAM password, could manage users under these ACLs.</summary>
+    public static bool HasManager(KafkaBroker node, string? sessionUser, AclsImage acls)
+    {
+        ScramMechanism[] offered = OfferedBy(node);
+        var logins = node.Image.Scram.Credentials.Keys.Where(login => offered is [] || offered.Contains((ScramMechanism)login.Mechanism));
+        return logins.Select(static login => login.User).Append(sessionUser ?? "ANONYMOUS").Any(user => ManagesUsers(node, user, acls));
+    }
+
     /// <summary>Empty if that is unknown, or if the cluster is only being prepared for SCRAM.</summary>
     private static ScramMechanism[] OfferedBy(KafkaBroker? node) => node?.Monitor.Configuration is not { IsBroker: true } configuration ? [] :
     [
@@ -53,14 +62,14 @@ internal static class UserPlan
     ];
 
     /// <summary>Only a node knows the super users, so a console by itself takes every user for a manager.</summary>
-    private static bool ManagesUsers(KafkaBroker? node, string user)
+    private static bool ManagesUsers(KafkaBroker? node, string user, AclsImage? acls = null)
     {
         if (node is null || AuthorizerSettings.Of(node.Monitor.Configuration) is not { } settings || settings.SuperUsers.Contains($"User:{user}"))
         {
             return true;
         }
 
-        var image = node.Image;
+        var image = acls is null ? node.Image : node.Image with { Acls = acls };
         var query = new AclQuery($"User:{user}", "127.0.0.1", ResourceType.Cluster, Acl.Alter, image.Features.MetadataVersion.SupportsAclRanges);
         return query.On(image.Acls.Index, Acl.ClusterName).Allows(settings.AllowsWithoutAcl);
     }

@@ -113,7 +113,8 @@ internal static class ConfigApi
         Plan plan = await (await UpdateOfAsync(call, resource, time)).PlanAsync(call.Shown);
 
         // The dialog is an ordinary form, so a loss has to stand out.
-        return plan.Clause is null ? plan : plan with { Summary = "", Warnings = [plan.Summary, .. plan.Warnings] };
+        string loss = string.Join(' ', [plan.Summary, .. plan.Notes]);
+        return plan.Clause is null ? plan : plan with { Summary = "", Notes = [], Warnings = [loss, .. plan.Warnings] };
     }
 
     private static async Task<object> PreviewAsync(ApiCall call, ConfigResource resource, TimeProvider time) =>

@@ -75,6 +75,8 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "PUT /broker/config" => () => ConfigApi.PlanBrokerAsync(call, time),
         "PUT /group/offsets" => () => OffsetReset.PlanAsync(call, isQueue: false),
         "PUT /queue/offsets" => () => OffsetReset.PlanAsync(call, isQueue: true),
+        "POST /acls" => () => AclPlan.OfAsync(call, removes: false),
+        "DELETE /acls" => () => AclPlan.OfAsync(call, removes: true),
         "PUT /users" => () => UserPlan.OfAsync(call),
         "POST /cluster/drain" => () => BalanceApi.PlanDrainAsync(call),
         _ => null,

@@ -112,8 +112,8 @@ public sealed class PlanTests(Shop shop)
 
         var plan = (await Site.CallAsync($"PUT topic/config?topic={key}&shown={{}}", Setting(key, "0"), HttpStatusCode.Conflict))["plan"]!;
 
-        Assert.Equal(summary, $"{plan["warnings"]![0]}");
-        Assert.Contains(warning, $"{plan["warnings"]}{plan["notes"]}");
+        Assert.StartsWith(summary, $"{plan["warnings"]![0]}");
+        Assert.Contains(warning, $"{plan["warnings"]}");
         await Site.CallAsync($"PUT topic/config?topic={key}&{Shown(plan)}", Setting(key, "0"));
     }
 

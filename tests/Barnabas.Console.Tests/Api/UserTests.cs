@@ -68,6 +68,26 @@ public sealed class UserTests
         Assert.Equal(Operator.Name, (string?)changed["word"]);
     }
 
+    [Theory]
+    [InlineData("DELETE", "Allow")]
+    [InlineData("POST", "Deny")]
+    public async Task An_ACL_that_locks_out_the_last_manager_needs_its_own_confirmation(string method, string permission)
+    {
+        await using var site = await Site.StartAsync(Secure);
+        await site.CallAsync("POST session", new { user = Operator.Name, password = Operator.Password });
+        var acl = new { resourceType = "Cluster", resourceName = "kafka-cluster", principal = "User:olga", operation = "Alter", permission };
+        Assert.Null((await site.CallAsync($"{method} acls/plan", acl))["word"]);
+
+        await AlterAsync(site, ScramAlteration.Delete(TestUser.Admin, ScramMechanism.Sha256));
+        await site.CallAsync("PUT users", new { name = TestUser.Admin, mechanism = "Sha512", password = (string?)null });
+        await site.UntilAsync("GET users", static users => !users.ToJsonString().Contains(TestUser.Admin));
+        var plan = (await site.CallAsync($"{method} acls?shown={{}}", acl, HttpStatusCode.Conflict))["plan"]!;
+
+        Assert.Equal("lock out", (string?)plan["word"]);
+        await site.CallAsync($"{method} acls?{PlanTests.Shown(plan)}", acl);
+        await site.CallAsync("PUT users", new { name = "new", mechanism = "Sha512", password = "x" }, HttpStatusCode.Forbidden);
+    }
+
     [Fact]
     public async Task A_password_for_a_mechanism_that_no_listener_offers_is_refused()
     {

@@ -1,4 +1,5 @@
 import { change } from "../page/api";
+import { Confirm } from "../page/confirm";
 import { Dialog, Field, Opens, type Values } from "../page/forms";
 import { Await, Badge, Lines, Notice, Search, searched } from "../page/layout";
 import { useResource } from "../page/live";
@@ -51,7 +52,7 @@ const Preset = ({ role }: { role: Role }) => (
 );
 
 const Add = () => (
-    <Dialog title="Add an ACL" action="Add" submit={(values) => change("POST", "acls", aclOf(values))}>
+    <Confirm title="Add an ACL" action="Add" route="POST acls" request={(values) => ({ body: aclOf(values) })} assumed={{}}>
         {(values: Values) => (
             <>
                 <Who />
@@ -67,14 +68,14 @@ const Add = () => (
                 <Notice tone={values.permission === "Deny" ? "warn" : "good"}>{values.user && values.name !== "" && sentence(aclOf(values))}</Notice>
             </>
         )}
-    </Dialog>
+    </Confirm>
 );
 
 const Remove = ({ acl }: { acl: Acl }) => (
-    <Dialog title="Remove this ACL?" action="Remove" isDangerous submit={() => change("DELETE", "acls", acl)}>
+    <Confirm title="Remove this ACL?" action="Remove" isDangerous route="DELETE acls" request={() => ({ body: acl })} assumed={{}}>
         <Notice>{sentence(acl)}</Notice>
         <p>The rule ends at once, also for clients that are connected.</p>
-    </Dialog>
+    </Confirm>
 );
 
 export function Acls() {
