@@ -95,6 +95,12 @@ public sealed class MeantSettingsTests : IDisposable
     public void A_misspelt_key_whose_right_spelling_would_change_nothing_is_a_warning(string lines) =>
         Assert.Contains(lines.Split('=')[0], Assert.Single(Load(lines).HarmlessMisspellings));
 
+    [Theory]
+    [InlineData("listener.name.client.ssl.keystore.type=PEM")]
+    [InlineData("listener.name.client.max.connections=5")]
+    [InlineData("listener.name.client.plain.sasl.jaas.config=PlainLoginModule required;")]
+    public void A_listeners_key_in_its_right_spelling_is_no_warning(string line) => Assert.Empty(Load(line).HarmlessMisspellings);
+
     /// <summary>A key that the code asks for by name in this way changes something even with its declared default.</summary>
     [Fact]
     public void Every_key_whose_presence_counts_is_known_to_count()

@@ -44,7 +44,8 @@ internal static class MisspeltKeys
             return null;
         }
 
-        return new Misspelling(key, meaning.Names, meaning.Error, meaning.WouldChange(node, value));
+        // A listener's key in its right spelling is meant as itself.
+        return meaning.Names.Contains(key) ? null : new Misspelling(key, meaning.Names, meaning.Error, meaning.WouldChange(node, value));
     }
 
     /// <summary>Mapping rules can give a user any name. A wrong spelling beside the right one does no harm.</summary>
