@@ -49,7 +49,7 @@ internal sealed partial record ClusterSource(string Path, string Text)
         return TextFile.Decode(bytes.ToArray());
     }
 
-    /// <summary>A subfolder that cannot be read is an error, because its files would count as deleted.</summary>
+    /// <summary>A subfolder that is unreadable, empty or behind a broken link is an error, because its files would count as deleted.</summary>
     private static IEnumerable<string> FilesIn(string folder)
     {
         foreach (string entry in Directory.EnumerateFileSystemEntries(folder))
@@ -62,6 +62,7 @@ internal sealed partial record ClusterSource(string Path, string Text)
 
             if (Directory.Exists(entry))
             {
+                RefuseIfEmpty(entry);
                 foreach (string file in FilesIn(entry))
                 {
                     yield return file;
@@ -71,6 +72,20 @@ internal sealed partial record ClusterSource(string Path, string Text)
             {
                 yield return entry;
             }
+            else if (File.ResolveLinkTarget(entry, returnFinalTarget: true) is { Exists: false } target)
+            {
+                throw new ToolException($"The link {entry} leads to {target.FullName}, which does not exist. Repair the link, or delete it.");
+            }
+        }
+    }
+
+    /// <summary>Git has no empty folders, except for a submodule that is not checked out.</summary>
+    private static void RefuseIfEmpty(string subfolder)
+    {
+        if (!Directory.EnumerateFileSystemEntries(subfolder).Any())
+        {
+            throw new ToolException($"The folder {subfolder} is empty. If it is a submodule, check it out. "
+                + "If its files were deleted, delete the folder too.");
         }
     }
 

@@ -47,6 +47,15 @@ internal sealed class FileOwners
             TakeOverShorterName(file, unmatched);
         }
 
+        var byLastPart = unmatched.Keys.ToLookup(OwnerNames.LastPart);
+        Namesakes =
+        [
+            .. from file in Files
+               where file.Recorded.Count == 0
+               from name in byLastPart[OwnerNames.LastPart(file.Name)]
+               where unmatched[name].Overlaps(file.Declared)
+               select (file, name),
+        ];
         OtherNames = [.. unmatched.Keys.Order(StringComparer.Ordinal)];
         foreach (string name in OtherNames)
         {
@@ -75,6 +84,12 @@ internal sealed class FileOwners
 
     /// <summary>The owners that the cluster knows, and that the run was not given.</summary>
     public string[] OtherNames { get; }
+
+    /// <summary>
+    /// Each new file that may be one of those owners under another path, because its name and a part of its declarations are the same.
+    /// As a second owner, such a file could never take back what the first has declared.
+    /// </summary>
+    public (FileOwner File, string Other)[] Namesakes { get; }
 
     /// <summary>The claims of those owners, each with one owner's name.</summary>
     public Dictionary<ulong, string> Others { get; } = [];

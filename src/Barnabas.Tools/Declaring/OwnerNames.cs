@@ -23,6 +23,9 @@ internal sealed class OwnerNames(string? given, IReadOnlyCollection<string> reco
     /// <summary>For <c>a/b/c</c>, returns <c>b/c</c> and <c>c</c>: the file's names if it was applied without those folders.</summary>
     public static IEnumerable<string> ShorterNames(string owner) => SeparatorsIn(owner).Select(index => owner[(index + 1)..]);
 
+    /// <summary>For <c>a/b/c</c>, returns <c>c</c>.</summary>
+    public static string LastPart(string owner) => owner[(owner.LastIndexOf(Separator) + 1)..];
+
     /// <exception cref="ToolException">Nothing names the owner of a stream, or two names contradict each other.</exception>
     public static void Check(DeclaredFile file, string? given)
     {
@@ -32,7 +35,7 @@ internal sealed class OwnerNames(string? given, IReadOnlyCollection<string> reco
                 + "Add --owner NAME, or a line 'owner: NAME'.");
         }
 
-        if (file is { Source.Folder: null, Owner: { } named } && given is not null && given.Split(Separator)[^1] != named)
+        if (file is { Source.Folder: null, Owner: { } named } && given is not null && LastPart(given) != named)
         {
             throw new ToolException($"{file.Source.Path} has the owner {named}, but --owner is {given}. Remove one of the two.");
         }

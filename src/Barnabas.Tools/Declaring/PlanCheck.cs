@@ -33,6 +33,7 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, FilePlan plan
     public async Task RunAsync(List<PlannedChange> changes)
     {
         CheckRivals(changes);
+        CheckNamesakes();
         CheckShapes();
         CheckRights();
         await CheckAccessAsync().ConfigureAwait(false);
@@ -80,6 +81,18 @@ internal sealed class PlanCheck(Invocation run, AdminClient admin, FilePlan plan
                     : $"If you have renamed the file, add the line 'owner: {owner}'.";
                 Refuse(team.Subject, $"The owner {owner} declares that team. {remedy} To move the team, apply both files together.");
             }
+        }
+    }
+
+    private void CheckNamesakes()
+    {
+        foreach (var (file, other) in planned.Owners.Namesakes)
+        {
+            string remedy = OwnerNames.FoldersAbove(other).FirstOrDefault() is { } folder
+                ? $"apply its whole folder with --owner {folder}"
+                : "first apply it once by itself";
+            Mistakes.Add($"{file.Path} would be the new owner {file.Name}, but the owner {other} declares some of the same. "
+                + $"If that is the same file, {remedy}. Otherwise add a line 'owner: NAME' with another name.");
         }
     }
 

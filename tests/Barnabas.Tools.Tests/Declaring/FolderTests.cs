@@ -15,6 +15,7 @@ public sealed class FolderTests : PipelineTests
     public async Task A_deleted_file_is_a_removal(string name)
     {
         Write("teams/checkout.yaml", Team("checkout"));
+        Write("teams/outside/README.md", "not for apply");
         Write("teams/cluster.schema.json", "not for apply");
         Write("teams/.github/workflow.yaml", "not for apply");
         string agency = Write($"teams/{name}", Team("agency"));
@@ -61,6 +62,47 @@ public sealed class FolderTests : PipelineTests
         Directory.Move(Home.Combine("teams"), Home.Combine("clone"));
         Assert.Contains("--owner teams", (await RunAsync("clone")).Failed().Error);
         Assert.Equal(Nothing, (await RunAsync("clone", "--owner teams --yes")).Succeeded().Out);
+    }
+
+    [Theory]
+    [InlineData("build-1", "--owner build-1", "build-2", "--owner build-1 --yes")]
+    [InlineData("build-1/rights.yaml", "by itself", "build-2/rights.yaml", "--yes")]
+    public async Task A_file_under_another_path_does_not_leave_a_removed_right_to_its_earlier_owner(
+        string first, string remedy, string second, string flags)
+    {
+        const string Kept = "{ user: eve, topic: kept, operations: [Read] }";
+        Write("build-1/rights.yaml", $"acls: [{Kept}, {{ user: eve, topic: removed, operations: [Read] }}]");
+        Write("build-2/rights.yaml", $"acls: [{Kept}]");
+        (await RunAsync(first)).Succeeded();
+
+        Assert.Contains(remedy, (await RunAsync("build-2")).Failed().Error);
+        (await RunAsync(second, flags)).Succeeded();
+
+        Assert.Equal(["kept"], await AclsOfAsync("eve"));
+    }
+
+    [Fact]
+    public async Task A_subfolder_that_is_not_checked_out_is_no_removal()
+    {
+        Write("teams/checkout.yaml", Team("checkout"));
+        string agency = Write("teams/outside/agency.yaml", Team("agency"));
+        string outside = Path.GetDirectoryName(agency)!;
+        (await RunAsync("teams")).Succeeded();
+
+        File.Delete(agency);
+        Assert.Contains("is empty", (await RunAsync("teams")).Failed().Error);
+
+        Directory.Delete(outside);
+        if (!OperatingSystem.IsWindows())
+        {
+            File.CreateSymbolicLink(outside, Home.Combine("missing"));
+            Assert.Contains("Repair the link", (await RunAsync("teams")).Failed().Error);
+            File.Delete(outside);
+        }
+
+        Assert.Equal(3, (await AclsOfAsync("agency")).Length);
+        (await RunAsync("teams")).Succeeded();
+        Assert.Empty(await AclsOfAsync("agency"));
     }
 
     [Fact]
