@@ -6,6 +6,7 @@ using Barnabas.Client.Consuming.Offsets;
 using Barnabas.Client.Errors;
 using Barnabas.Client.Redriving;
 using Barnabas.Operations.Lag;
+using Barnabas.Operations.Offsets;
 using Barnabas.Operations.Surveys;
 using Barnabas.Protocol.Copying;
 using Barnabas.Protocol.Errors;
@@ -94,11 +95,16 @@ internal static class GroupApi
         };
     }
 
-    public static async Task DeleteAsync(ApiCall call) => (await call.Admin.DeleteConsumerGroupsAsync([call["group"]], null, call.Aborted)).EnsureSuccess();
+    public static async Task DeleteAsync(ApiCall call)
+    {
+        RequireConfirmedRemoval(call);
+        (await call.Admin.DeleteConsumerGroupsAsync([call["group"]], null, call.Aborted)).EnsureSuccess();
+    }
 
     /// <summary>Deletes the group's offsets for one topic.</summary>
     public static async Task DeleteOffsetsAsync(ApiCall call)
     {
+        RequireConfirmedRemoval(call);
         var (group, topic) = (call["group"], call["topic"]);
         TopicPartition[] partitions = [.. (await CommittedAsync(call)).Keys.Where(partition => partition.Topic == topic)];
         if (partitions is [])
@@ -146,6 +152,9 @@ internal static class GroupApi
                 .OrderBy(static partition => partition.Topic, StringComparer.Ordinal),
         ];
     }
+
+    /// <summary>A request without stakes has confirmed none, because a redrive's group looks like any other that is unused.</summary>
+    private static void RequireConfirmedRemoval(ApiCall call) => GroupRemoval.PlanOf(call["group"]).RequireWithin(call.Shown ?? []);
 
     /// <summary>Finds a group of any type, also one whose members are not consumers, such as the workers of Kafka Connect.</summary>
     private static async Task<ConsumerGroupDescription> FindAsync(ApiCall call, string name)

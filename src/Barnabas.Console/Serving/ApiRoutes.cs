@@ -1,6 +1,7 @@
 using System.Net;
 using Barnabas.Client.Errors;
 using Barnabas.Operations;
+using Barnabas.Operations.Offsets;
 using Barnabas.Operations.Plans;
 using Barnabas.WebConsole.Access;
 using Barnabas.WebConsole.Cluster;
@@ -73,6 +74,7 @@ internal sealed class ApiRoutes(TimeProvider time, bool isThrottled) : IAsyncDis
         "DELETE /topic/records" => () => RemovalApi.PlanAsync(call, keepsTopic: true, time),
         "PUT /topic/config" => () => ConfigApi.PlanTopicAsync(call, time),
         "PUT /broker/config" => () => ConfigApi.PlanBrokerAsync(call, time),
+        "DELETE /group" => () => Task.FromResult(GroupRemoval.PlanOf(call["group"])),
         "PUT /group/offsets" => () => OffsetReset.PlanAsync(call, isQueue: false),
         "PUT /queue/offsets" => () => OffsetReset.PlanAsync(call, isQueue: true),
         "POST /acls" => () => AclPlan.OfAsync(call, removes: false),

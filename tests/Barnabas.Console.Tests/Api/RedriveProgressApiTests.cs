@@ -37,6 +37,25 @@ public sealed class RedriveProgressApiTests
         }
     }
 
+    [Fact]
+    public async Task The_progress_is_deleted_only_with_the_stakes_of_its_plan()
+    {
+        const string Group = $"group={DeadLetters}.barnabas-redrive";
+        await using var site = await Site.StartAsync();
+        await site.FillAsync(DeadLetters, 1, 3, Letter);
+        await site.Cluster.CreateTopicAsync(Target);
+        await RedriveAsync(site, new { });
+
+        await site.CallAsync($"DELETE group?{Group}", null, HttpStatusCode.Conflict);
+        await site.CallAsync($"DELETE group/offsets?{Group}&topic={DeadLetters}", null, HttpStatusCode.Conflict);
+        Assert.Equal(0, (int)(await site.CallAsync(Preview, new { }))["records"]!);
+
+        JsonNode plan = await site.CallAsync($"DELETE group/plan?{Group}");
+        Assert.Contains("a second time", $"{plan["warnings"]![0]}");
+        await site.CallAsync($"DELETE group?{Group}&shown={Uri.EscapeDataString(plan["stakes"]!.ToJsonString())}");
+        Assert.Equal(3, (int)(await site.CallAsync(Preview, new { }))["records"]!);
+    }
+
     [Theory]
     [InlineData("cleanup.policy", "compact")]
     [InlineData("max.message.bytes", "2000")]

@@ -54,6 +54,18 @@ public sealed class RedriveToolTests(SecureCluster secure) : IClassFixture<Secur
     }
 
     [Fact]
+    public async Task Deleting_the_group_of_a_redrive_warns_of_duplicates()
+    {
+        await AddAsync(Letter("a"));
+        (await RunAsync("--execute")).Succeeded();
+
+        ToolResult deletion = await OurTool.RunAsync("groups", $"delete {DeadLetters}.barnabas-redrive {secure.As(TestUser.Admin)}");
+
+        Assert.Contains($"every dead letter of {DeadLetters} waits again", deletion.Failed().Error);
+        Assert.StartsWith("No records", (await RunAsync("--execute")).Succeeded().Out);
+    }
+
+    [Fact]
     public async Task Redrive_that_dies_halfway_is_continued_without_loss_or_duplicates()
     {
         string[] values = [.. Enumerable.Range(0, 1200).Select(static number => $"{number}")];

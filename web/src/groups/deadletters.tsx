@@ -1,6 +1,7 @@
 // What the pages of groups say about dead letters, and the page of the group that remembers their redrives.
-import { change, url, type Figure } from "../page/api";
-import { Dialog, Field, Opens } from "../page/forms";
+import type { Figure } from "../page/api";
+import { Confirm } from "../page/confirm";
+import { Opens } from "../page/forms";
 import { Heading, link, Outdated } from "../page/layout";
 import { leavePage } from "../page/route";
 import { count, number } from "../page/words";
@@ -33,23 +34,22 @@ export const LetterTopics = ({ topics }: { topics: LetterTopic[] }) => (
     </div>
 );
 
-const Forget = ({ group, topic }: { group: string; topic: string }) => (
-    <Dialog
+const Forget = ({ group }: { group: string }) => (
+    <Confirm
         title={`Delete ${group}?`}
         action="Delete"
         isDangerous
-        isReady={({ confirmation }) => confirmation === topic}
-        submit={() => change("DELETE", url("group", { group })).then(() => leavePage("group", group))}
-    >
-        <p>Every dead letter of {topic} then waits again, and the next redrive sends those a second time that were already put back.</p>
-        <Field label="Type the dead-letter topic's name to confirm" name="confirmation" />
-    </Dialog>
+        route="DELETE group"
+        request={() => ({ query: { group } })}
+        wordLabel="Type the dead-letter topic's name to confirm"
+        done={() => leavePage("group", group)}
+    />
 );
 
 export const RedriveGroup = ({ group, topic, error }: { group: string; topic: string; error?: string }) => (
     <>
         <Heading title={group}>
-            <Opens style="quiet" dialog={<Forget group={group} topic={topic} />}>
+            <Opens style="quiet" dialog={<Forget group={group} />}>
                 Delete group
             </Opens>
         </Heading>

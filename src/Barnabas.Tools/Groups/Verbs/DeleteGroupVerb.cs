@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Barnabas.Operations.Offsets;
+using Barnabas.Operations.Plans;
 using Barnabas.Protocol.Errors;
 using Barnabas.Tools.CommandLine;
 using Barnabas.Tools.Presenting;
@@ -31,7 +33,9 @@ internal sealed class DeleteGroupVerb : Tool
     {
         await using var admin = await run.OpenAdminAsync(Connection).ConfigureAwait(false);
         GroupProgress group = await GroupProgress.OfAsync(run, admin, run.Get(Group)).ConfigureAwait(false);
-        await Confirmation.RequireAsync(run, $"deletes the group {group.Name} and its offsets").ConfigureAwait(false);
+        Plan plan = GroupRemoval.PlanOf(group.Name);
+        run.Context.Error.WriteLines(plan.Warnings);
+        await Confirmation.RequireAsync(run, plan.Clause!).ConfigureAwait(false);
 
         // One request deletes groups of every type.
         var outcome = (await admin.DeleteConsumerGroupsAsync([group.Name], null, run.Cancellation).ConfigureAwait(false))[group.Name];
