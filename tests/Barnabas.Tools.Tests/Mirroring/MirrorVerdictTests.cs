@@ -61,13 +61,15 @@ public sealed class MirrorVerdictTests(TwoClusters clusters) : MirrorTestBase(cl
         (await RunAsync($"verify {Both}")).Succeeded();
     }
 
-    [Fact]
-    public async Task A_standby_that_keeps_its_own_retention_after_a_drill_fails_the_status_once_records_are_due()
+    [Theory]
+    [InlineData("")]
+    [InlineData("--config delete.retention.ms=604800000")]
+    public async Task A_standby_that_keeps_its_own_retention_after_a_drill_fails_the_status_once_records_are_due(string otherOverride)
     {
         await Old.CreateTopicAsync(Topic);
         await WriteOldAndRecentAsync();
         await SetAsync(Old, Topic, "retention.ms", "86400000");
-        await CopyAsync();
+        await CopyAsync(otherOverride);
         (await RunAsync($"failover {To} --execute")).Succeeded();
         (await RunAsync($"rejoin {Both} --save {Files.Path} --execute")).Succeeded();
         await SetAsync(Old, Topic, "retention.ms", "-1");

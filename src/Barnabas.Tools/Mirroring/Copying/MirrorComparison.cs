@@ -155,7 +155,8 @@ internal sealed class MirrorComparison(MirrorSession session, IMirrorSource sour
         long nowMs = session.Clock.Now.WallMs;
         bool keepsLess = plan is { Action: TopicAction.Copy, Name: not CopiedSettings.SchemasTopic } && keptHere.KeepsLessThan(kept);
         bool hasSamePolicy = (copy.IsCompacted, copy.AllowsDeletion) == (source.IsCompacted, source.AllowsDeletion);
-        bool isChosen = IsForStandby && hasSamePolicy && Retention.Limits.Any(key => pair.Progress.Overrides(key));
+        bool isChosen = IsForStandby && hasSamePolicy
+            && Retention.Limits.Where(key => keptHere.KeepsLessBy(key, kept)).All(key => pair.Progress.Overrides(key));
         string accept = $"or add --accept records:{plan.Name}.";
 
         // The segments differ, so an equal size limit may cut the two logs at different offsets.
