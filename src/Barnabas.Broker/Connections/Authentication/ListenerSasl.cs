@@ -1,5 +1,6 @@
 using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
+using Barnabas.Metadata.Images;
 using Barnabas.Network.Sasl;
 using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Network.Security;
@@ -22,7 +23,8 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
     public bool IsOfControllers => _configuration.ControllerListenerNames.Contains(name);
 
     /// <summary>Whether other nodes log in to this listener.</summary>
-    public bool IsBetweenNodes => IsOfControllers || (name == _configuration.InterBrokerListenerName && _configuration.ExpectsOtherNodes);
+    public bool IsBetweenNodesOf(ClusterImage cluster) =>
+        IsOfControllers || (name == _configuration.InterBrokerListenerName && HasPeers(_configuration, cluster));
 
     public string[] Enabled =>
         [.. ConfigValue.ParseList(_settings.Text(SaslEnabledMechanisms.Name)!)
@@ -49,12 +51,15 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
 
     private string LoginMechanismKey => IsOfControllers ? SaslMechanismControllerProtocol.Name : SaslMechanismInterBrokerProtocol.Name;
 
+    /// <summary>The file of a broker that is also the only controller does not say whether other brokers have joined.</summary>
+    public static bool HasPeers(BrokerConfiguration node, ClusterImage cluster) => node.ExpectsOtherNodes || cluster.Brokers.Count > 1;
+
     /// <summary>Returns the SCRAM users as which a node logs in to the controllers and to other brokers.</summary>
     public static string[] ScramUsersOf(BrokerOptions options)
     {
         BrokerConfiguration node = options.Configuration;
         var listeners = node.ControllerListenerNames.Take(1).Append(node.InterBrokerListenerName);
-        return [.. listeners.Select(listener => new ListenerSasl(options, listener).FindScramUser()).OfType<string>().Distinct()];
+        return [.. listeners.Select(listener => new ListenerSasl(options, listener).FindScramLogin()?.Jaas["username"]).OfType<string>().Distinct()];
     }
 
     public string JaasKey(string mechanism) =>
@@ -103,12 +108,15 @@ internal sealed class ListenerSasl(BrokerOptions options, string name)
         }
     }
 
-    private string? FindScramUser()
+    /// <summary>Returns this node's login to the listener on other nodes; null unless that login uses SCRAM.</summary>
+    public (string Mechanism, JaasEntry Jaas)? FindScramLogin()
     {
         string? mechanism = LogsIn ? SaslMechanisms.Find(_settings.Text(LoginMechanismKey)!) : null;
         try
         {
-            return mechanism is SaslMechanisms.ScramSha256 or SaslMechanisms.ScramSha512 ? FindJaas(mechanism)?["username"] : null;
+            return mechanism is SaslMechanisms.ScramSha256 or SaslMechanisms.ScramSha512 && FindJaas(mechanism) is { } jaas
+                ? (mechanism, jaas)
+                : null;
         }
         catch (SettingException) when (!_configuration.ExpectsOtherNodes)
         {

@@ -60,15 +60,15 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
             _lasting.GetValueOrDefault((listener.Name, mechanism)) ?? (_lasting[(listener.Name, mechanism)] = offer(listener, settings));
     }
 
-    private static string? NodeUserOf(ListenerSasl listener, SaslSettings settings) =>
-        listener.IsBetweenNodes ? settings.Jaas["username"] : null;
+    private Predicate<string> IsNodeUserOf(ListenerSasl listener, SaslSettings settings) =>
+        user => user == settings.Jaas["username"] && listener.IsBetweenNodesOf(image().Cluster);
 
     private Func<ILoginExchange> OfferPlain(ListenerSasl listener, SaslSettings settings)
     {
         PlainUsers users = new(listener.AllJaas(settings.Mechanism), settings.Jaas.Source)
         {
             Current = () => PlainUsersOf(listener.Name),
-            NodeUser = NodeUserOf(listener, settings),
+            IsNodeUser = IsNodeUserOf(listener, settings),
         };
         return () => users;
     }
@@ -78,7 +78,7 @@ internal sealed class MechanismCatalog(BrokerOptions options, Func<MetadataImage
         ScramAccounts accounts = new(ScramHash.Of(settings.Mechanism), image, options.Time)
         {
             Tokens = options.Configuration.TokenSettings,
-            NodeUser = NodeUserOf(listener, settings),
+            IsNodeUser = IsNodeUserOf(listener, settings),
             Own = listener.IsOfControllers && (settings.Jaas["username"], settings.Jaas["password"]) is ({ } user, { Length: > 0 } password) ? (user, password) : null,
         };
         return () => new ScramExchange(accounts, ScramHash.NewNonce());

@@ -1,13 +1,10 @@
 using Barnabas.Broker.Checks;
+using Barnabas.Broker.Configuration;
 using Barnabas.Broker.Lifecycle;
 using Barnabas.Metadata.Images;
 using Barnabas.Metadata.Status;
-using Barnabas.Network.Sasl;
-using Barnabas.Network.Sasl.Jaas;
 using Barnabas.Network.Sasl.Scram;
-using Barnabas.Network.Serving;
 using Barnabas.Protocol.MetadataRecords;
-using static Barnabas.Broker.Configuration.Definitions.SaslConfigs;
 
 namespace Barnabas.Broker.Authentication;
 
@@ -15,7 +12,7 @@ namespace Barnabas.Broker.Authentication;
 /// Reports that the other brokers would refuse this broker's SCRAM login. Its open sessions go on, so nothing else shows
 /// the problem before the next restart. Thread-safe.
 /// </summary>
-internal sealed class NodeLoginCheck(string listener, ScramHash hash, string user, string password, Func<MetadataImage> image)
+internal sealed class NodeLoginCheck(BrokerConfiguration node, ScramHash hash, string user, string password, Func<MetadataImage> image)
 {
     /// <summary>The last comparison, which is kept because it costs thousands of hashes.</summary>
     private volatile Comparison? _last;
@@ -23,38 +20,30 @@ internal sealed class NodeLoginCheck(string listener, ScramHash hash, string use
     /// <summary>Returns null unless the node logs in to other brokers with a SCRAM password.</summary>
     public static NodeLoginCheck? Of(BrokerOptions options, Func<MetadataImage> image)
     {
-        if (!options.Configuration.IsBroker || !options.Configuration.ExpectsOtherNodes)
+        BrokerConfiguration node = options.Configuration;
+        if (!node.IsBroker || new ListenerSasl(options, node.InterBrokerListenerName).FindScramLogin() is not var (mechanism, login))
         {
             return null;
         }
 
-        string name = options.Configuration.InterBrokerListenerName;
-        var settings = options.Configuration.OfListener(name);
-        string mechanism = settings.Text(SaslMechanismInterBrokerProtocol.Name)!;
-        if (!settings.Protocol.HasSasl || mechanism is not (SaslMechanisms.ScramSha256 or SaslMechanisms.ScramSha512))
+        if (login["username"] is not { } user || login["password"] is not { } password || login["tokenauth"] is not null)
         {
             return null;
         }
 
-        JaasEntry? login = new ListenerSasl(options, name).FindJaas(mechanism);
-        if (login?["username"] is not { } user || login["password"] is not { } password || login["tokenauth"] is not null)
-        {
-            return null;
-        }
-
-        return new NodeLoginCheck(name, ScramHash.Of(mechanism), user, password, image);
+        return new NodeLoginCheck(node, ScramHash.Of(mechanism), user, password, image);
     }
 
     public void Run(Inspection inspection)
     {
         MetadataImage current = image();
-        if (current.Cluster.Broker(inspection.NodeId) is null)
+        bool hasMetadata = current.Cluster.Broker(inspection.NodeId) is not null;
+        if (!hasMetadata || !ListenerSasl.HasPeers(node, current.Cluster))
         {
-            // The node has not read the metadata yet.
             return;
         }
 
-        string login = $"Brokers log in to listener {listener} as the user {user}";
+        string login = $"Brokers log in to listener {node.InterBrokerListenerName} as the user {user}";
         const string Effect = "New connections between brokers fail, as after a restart.";
         if (!current.Scram.Credentials.TryGetValue((user, hash.Code), out UserScramCredentialRecord? stored))
         {

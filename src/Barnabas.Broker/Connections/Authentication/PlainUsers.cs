@@ -32,13 +32,13 @@ internal sealed class PlainUsers : ILoginExchange
     /// <summary>Returns the users that the listener has now; null if it no longer offers PLAIN.</summary>
     public required Func<PlainUsers?> Current { private get; init; }
 
-    /// <inheritdoc cref="Scram.ScramAccounts.NodeUser"/>
-    public string? NodeUser { private get; init; }
+    /// <inheritdoc cref="Scram.ScramAccounts.IsNodeUser"/>
+    public required Predicate<string> IsNodeUser { private get; init; }
 
     /// <summary>Returns a test of whether the listener has since removed the user or changed the password.</summary>
     public Func<bool>? RevocationOf(string user)
     {
-        if (user == NodeUser || !_hashes.TryGetValue(user, out byte[]? hash))
+        if (IsNodeUser(user) || !_hashes.TryGetValue(user, out byte[]? hash))
         {
             return null;
         }

@@ -49,9 +49,7 @@ internal sealed class UsersPart(NodeContext node, UserTraffic traffic, Func<Meta
                 AllowsWithoutAcl = _authorizer?.AllowsWithoutAcl == true,
             };
 
-            // The file of a broker that is also the only controller does not say whether other brokers have joined.
-            bool hasPeers = node.Options.Configuration.ExpectsOtherNodes || image().Cluster.Brokers.Count > 1;
-            if (hasPeers && context.Has(Right.DescribeCluster))
+            if (ListenerSasl.HasPeers(node.Options.Configuration, image().Cluster) && context.Has(Right.DescribeCluster))
             {
                 reply.NodeUsers = [.. _nodeUsers.Select(Describe)];
             }

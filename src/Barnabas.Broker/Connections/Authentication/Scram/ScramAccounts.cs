@@ -29,10 +29,10 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     public (string User, string Password)? Own { private get; init; }
 
     /// <summary>
-    /// The user as which the nodes log in to this listener. A change of its password ends no session, because each node gets
+    /// Whether the nodes log in to this listener as a user. A change of that password ends no session, because each node gets
     /// the new password only with its restart.
     /// </summary>
-    public string? NodeUser { private get; init; }
+    public Predicate<string> IsNodeUser { private get; init; } = static _ => false;
 
     /// <summary>Advice for the log on how to add an unknown user.</summary>
     public string Advice => Own is var (user, _)
@@ -43,7 +43,7 @@ internal sealed class ScramAccounts(ScramHash hash, Func<MetadataImage> image, T
     {
         UserScramCredentialRecord? record = image().Scram.Credentials.GetValueOrDefault((name, hash.Code));
         ScramAccount account = record is null ? Decoy(name) : new(KafkaPrincipal.User(name), record.Salt, record.Iterations, (record.StoredKey, record.ServerKey));
-        if (record is not null && name != NodeUser)
+        if (record is not null && !IsNodeUser(name))
         {
             // The keys are compared, because a snapshot replaces every record.
             account = account with
