@@ -17,7 +17,7 @@ public sealed class ShellCompletionTests
 
     [Theory]
     [InlineData("barnabas|to", "topics top")]
-    [InlineData("barnabas|server|", "health start stop")]
+    [InlineData("barnabas|server|", "check health start stop")]
     [InlineData("barnabas|topics|--top", "--topic --topic-id --topics-with-overrides")]
     [InlineData("barnabas|topics|--create|--top", "--topic --topic-id --topics-with-overrides")]
     [InlineData("barnabas|topics|--output|", "plain table json")]
