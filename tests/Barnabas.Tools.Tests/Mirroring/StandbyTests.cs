@@ -71,6 +71,7 @@ public sealed class StandbyTests(TwoClusters clusters) : MirrorTestBase(clusters
         (await RunAsync($"finish {Both} --execute")).Succeeded();
         await SetAsync(Old, Topic, "min.compaction.lag.ms", "0");
         await Until.ReachedAsync("the source is compacted", async () => (await ReadAsync(Old, First)).Count == 2);
+        await SetAsync(Old, Topic, "min.compaction.lag.ms", "3600000");
 
         Reverse();
         Assert.Matches($"{Topic} +keep +0", (await RunAsync($"rejoin {Both} --save {Lost} --execute")).Succeeded().Out);

@@ -182,8 +182,11 @@ internal sealed class MirrorComparison(MirrorSession session, IMirrorSource sour
             return null;
         }
 
-        string settings = $"{plan.Name} keeps fewer records here than in the source, because of its {keptHere.LossSince(kept)}. "
-            + $"The copy {keptHere}, and the source {kept}.";
+        string cause = keptHere.LossSince(kept)!;
+        string values = cause is Retention.CompactionLag or Retention.TombstoneTime
+            ? $"The copy has {copy.Number(cause)}, and the source has {source.Number(cause)}."
+            : $"The copy {keptHere}, and the source {kept}.";
+        string settings = $"{plan.Name} keeps fewer records here than in the source, because of its {cause}. {values}";
         bool loses = !isChosen && ((keptHere with { MaxAgeMs = kept.MaxAgeMs }).KeepsLessThan(kept)
             || await logs.OldestInCopyAsync(Math.Max(here.Start, there.Start), here.StableEnd).ConfigureAwait(false) < nowMs - keptHere.MaxAgeMs);
         string remedy = plan.IsOriginal
