@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Barnabas.Client;
 using Barnabas.Client.Administration.Topics;
+using Barnabas.Client.Administration.Transactions;
 using Barnabas.Client.Consuming;
 using Barnabas.Client.Producing;
 using Barnabas.Protocol.Apis;
@@ -91,7 +92,10 @@ public sealed class TopToolTests(ToolsCluster cluster)
 
         Assert.Equal(["behind 21 open transaction", "ahead 0 beyond the end"], await GroupsAsync());
 
+        // A coordinator that takes over an unfinished commit writes its markers again, which would add to the lag.
         await unfinished.CommitTransactionAsync();
+        await Wait.UntilAsync(async () =>
+            (await three.Admin.DescribeTransactionsAsync(["unfinished"]))["unfinished"].Value.State == TransactionState.CompleteCommit);
         await three.Nodes[2].StopAsync();
         await Wait.UntilAsync(async () => await GroupsAsync() is ["behind 16 leader unavailable", _]);
 
