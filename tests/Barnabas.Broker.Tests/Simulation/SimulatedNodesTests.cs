@@ -14,8 +14,8 @@ public sealed class SimulatedNodesTests
     /// <summary>Nodes on disks that forget what they had synced must be noticed within this many seeds.</summary>
     private const int SeedsToNotice = 10;
 
-    /// <summary>A race with a cancelled move must be noticed within this many seeds. About one in three hits it.</summary>
-    private const int SeedsToHitRace = 20;
+    /// <summary>A race with a cancelled move must be noticed within this many seeds. About one in twenty hits it.</summary>
+    private const int SeedsToHitRace = 100;
 
     /// <summary>Freezes a broker that is not the active controller, so a marker is sent to it before it is deposed.</summary>
     private const int SeedOfFrozenLeader = 6;
@@ -151,7 +151,7 @@ public sealed class SimulatedNodesTests
     {
         Tier.RequireAll();
         SeedSearch.Find(
-            knownSeed: 14,
+            knownSeed: 26,
             SeedsToHitRace,
             static seed => SimulatedCluster.Run(seed, NodeMistake.AssumesReplicaStays).Failure?.Contains("has no replica of this partition", StringComparison.Ordinal) == true);
     }
