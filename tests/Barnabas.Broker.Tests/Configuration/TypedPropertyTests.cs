@@ -61,6 +61,7 @@ public sealed class TypedPropertyTests
     private static readonly string[] Derived =
     [
         "Errors", "UnknownKeys", "KeysNotActedOn", "DynamicKeysNotActedOn", "IsBroker", "IsController", "IsSingleNode", "ExpectsOtherNodes", "ControllerListenerNames", "InterBrokerListenerName",
+        "HarmlessMisspellings",
     ];
 
     public static TheoryData<string> OfBroker => [.. PlainProperties(typeof(BrokerConfiguration)).Except(Derived)];
