@@ -73,9 +73,6 @@ internal sealed class DeclarationReader(string text, Func<bool> hasFailed, Actio
             if (token.Text == "," && first.Text != "map")
             {
                 Count(block, first, token, isEnum);
-
-                // protobuf-net skips the token after a comma in this statement.
-                line.Append(first.Text == "extensions" ? " _" : "");
             }
 
             line.Append(ContinuesName(token) ? "" : " ");
